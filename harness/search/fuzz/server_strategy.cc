@@ -28,6 +28,7 @@ constexpr Likely kServerNemeses[] = {{"partition", 55},  {"pause", 25},     {"po
                                      {"membership", 20}, {"upgrade", 25}};
 
 constexpr Millis kLongestDelay{10'000};  // of `slow-links` in a schedule
+constexpr uint64_t kSeedsPerRound = 8;   // the aims of seeds repeat after so many
 
 bool uses(const RunSettings& s, std::string_view nemesis) { return std::ranges::count(s.nemeses, nemesis) > 0; }
 
@@ -114,20 +115,43 @@ void aim_at_calls(const SwarmFrame& frame, RunSettings& s, Random& random) {
   if (!uses(s, crash)) s.nemeses.push_back(crash);
 }
 
-// Faults outlast the store's elections, and so does the rest between them, in which writes can be acknowledged.
-void choose_faults(const SwarmFrame& frame, const System& system, RunSettings& s, Random& random) {
-  s.nemeses = named_or(frame.nemeses.empty() ? usual_nemeses(s, system) : std::vector<Likely>(), frame, random);
+// Two kinds of bug hide behind other faults, so each gets one seed in every round. Bugs of isolation need many commits.
+// A paused leader can give stale answers only on connections that nothing has broken. Returns "" for other seeds.
+std::string only_nemesis(const std::vector<Likely>& usual, const RunSettings& s) {
+  const uint64_t turn = s.cluster.seed % kSeedsPerRound;
+  if (turn == 3 && is_transactional(data_of(s))) return "none";
+  const bool may_pause = std::ranges::count(usual, std::string_view("pause"), &Likely::nemesis) > 0;
+  return turn == 5 && s.nodes > 1 && may_pause ? "pause" : "";
+}
+
+// Whether clients wait for a paused node, which still answers what is in its sockets when it is resumed.
+bool waits_for_paused_node(const RunSettings& s) {
+  return s.nodes > 1 && s.nemeses.size() == 1 && uses(s, "pause") && s.cluster.seed % 4 != 3;
+}
+
+void choose_nemeses(const SwarmFrame& frame, const System& system, RunSettings& s, Random& random) {
+  const std::vector<Likely> usual = frame.nemeses.empty() ? usual_nemeses(s, system) : std::vector<Likely>();
+  if (const std::string only = only_nemesis(usual, s); frame.nemeses.empty() && !only.empty()) {
+    s.nemeses = {only};
+    return;
+  }
+  s.nemeses = named_or(usual, frame, random);
   aim_at_calls(frame, s, random);
   if (const std::string routine = maintenance_of(frame, s);
       frame.nemeses.empty() && !routine.empty() && random.chance(45)) {
     s.nemeses.emplace_back("custom");
     s.custom = routine;
   }
-  // Bugs of isolation need no fault. For other workloads, such settings are invalid, and are chosen again.
+  // For other workloads, settings without a fault are invalid, and are chosen again.
   if (s.nemeses.empty() && frame.nemeses.empty() && is_transactional(data_of(s))) s.nemeses = {"none"};
+}
+
+// Faults outlast the store's elections, and so does the rest between them, in which writes can be acknowledged.
+void time_faults(const SwarmFrame& frame, const System& system, RunSettings& s, Random& random) {
   const Millis unit = std::max(Millis(500), nemesis::outlasting(s.cluster.faults.elects_within));
   const bool at_points = !s.crash_sites.empty();  // a point takes time to reach, and there are many to try
-  s.fault_length = unit * between(at_points ? 2 : 1, 4, random) / 2;
+  // A stale answer needs time for an election, then for a write, and then for a read.
+  s.fault_length = unit * between(waits_for_paused_node(s) ? 4 : at_points ? 2 : 1, 4, random) / 2;
   s.nemesis_interval = *s.fault_length + unit;
   // In some seeds the store settles between two faults, so that reads show which removals have found their targets.
   if (calm_start_of(s).length > Millis(0) && s.cluster.seed % 4 == 3)
@@ -139,7 +163,7 @@ void choose_faults(const SwarmFrame& frame, const System& system, RunSettings& s
   int rounds =
       between(2, 3, random) * (changes_members(s) ? 2 : 1) + (at_points ? 2 : 0);  // nodes join before any leave
   if (uses(s, "upgrade")) rounds = std::max(rounds, 2 * s.nodes);
-  s.time_limit = frame.time_limit.value_or(uses(s, "none") ? Millis(4'000) : s.nemesis_interval * rounds);
+  s.time_limit = frame.time_limit.value_or(uses(s, "none") ? Millis(15'000) : s.nemesis_interval * rounds);
   if (system.traits().has_leader && nemesis::any_of(s.nemeses, &nemesis::Nemesis::takes_aim) && random.chance(60))
     s.aim = nemesis::kLeader;
   // After a disk error, a store may refuse to work until it is restarted.
@@ -170,13 +194,12 @@ void choose_load(const SwarmFrame& frame, const System& system, RunSettings& s, 
     s.shape.key_life = between(6, 12, random);
     if (has_transactions(s)) s.shape.txn_length = between(2, 3, random);
   }
-  // A node that was paused still answers what waits in its sockets, if some clients have the patience.
-  if (uses(s, "pause") && s.nodes > 1 && random.chance(75)) {
+  if (waits_for_paused_node(s)) {
     if (system.traits().has_leader) s.aim = nemesis::kLeader;
     s.cluster.request_timeout = std::max(s.cluster.request_timeout, 2 * s.nemesis_interval);
     s.concurrency = 8 * s.nodes;
-    operations = 3 * s.concurrency *
-                 std::max(1, static_cast<int>(s.time_limit / s.nemesis_interval));  // more would tie all up at once
+    // More would tie up all clients of the paused node before another leader has accepted a write.
+    operations = 2 * s.concurrency * std::max(1, static_cast<int>(s.time_limit / s.nemesis_interval));
     if (!is_fixed) s.keys = least_keys;
   }
   // Large values. A read of a set or a log returns many of them.
@@ -187,15 +210,23 @@ void choose_load(const SwarmFrame& frame, const System& system, RunSettings& s, 
   spread_over_the_run(operations, s);
 }
 
+// The workloads take turns, so that each soon meets every aim. Chance lets a seed escape one that the flags rule out.
+std::string choose_workload(const std::vector<std::string>& all, uint64_t seed, Random& random) {
+  const uint64_t turn = seed / kSeedsPerRound + seed % kSeedsPerRound;
+  return random.chance(95) ? all[turn % all.size()] : one_of(all, random);
+}
+
 // The store's own settings stay as its file has them.
 RunSettings draw_for_servers(const SwarmFrame& frame, const System& system, uint64_t seed, Random& random) {
-  const std::string workload = frame.workload.empty() ? one_of(system.traits().data, random) : frame.workload;
+  const std::string workload =
+      frame.workload.empty() ? choose_workload(system.traits().data, seed, random) : frame.workload;
   TypedFlags typed = {{"sim", ""}, {"workload", workload}};
   if (frame.flags.contains("nodes")) typed["nodes"] = frame.flags.at("nodes");  // the quorums follow from it
   RunSettings s = settings_of(typed, system).value_or(simulated_run(system, workload));
   s.cluster.seed = seed;
   s.require_availability = frame.require_availability;
-  choose_faults(frame, system, s, random);
+  choose_nemeses(frame, system, s, random);
+  time_faults(frame, system, s, random);
   choose_load(frame, system, s, random);
   if (!frame.target.empty()) s.target = frame.target;
   return s;

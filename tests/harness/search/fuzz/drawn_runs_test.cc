@@ -12,6 +12,7 @@
 #include "harness/settings/run_flags.h"
 #include "harness/systems/dynamo/dynamo.h"
 #include "harness/systems/program/maelstrom.h"
+#include "harness/systems/program/program_target.h"
 #include "tests/harness/run/fakes.h"
 
 namespace harness {
@@ -66,6 +67,49 @@ void expect_seed_to_repeat(const SwarmFrame& frame, const System& system, uint64
 TEST(DrawnRuns, SLOW_OfTheBuiltInStoreRepeat) {
   const auto dynamo = make_dynamo("dynamo-node", "");
   for (uint64_t seed = 1; seed <= 40; ++seed) expect_seed_to_repeat({}, *dynamo, seed);
+}
+
+// The runs of sixteen seeds in a row. No program is started.
+std::vector<RunSettings> two_rounds_of_a_target(uint64_t first, const SwarmFrame& frame = {}) {
+  const fake::Scratch scratch;
+  std::ofstream(scratch.path() / "store.toml") << R"(
+    workloads = ["register", "append"]
+    nodes = 3
+    promises = "linearizable"
+    node.command = ["true"]
+    client.command = ["true"]
+    leader = {request = "is-leader", election_seconds = 2}
+  )";
+  const auto system = make_program_target(scratch.path() / "store.toml");
+  EXPECT_TRUE(system) << system.error();
+  std::vector<RunSettings> runs;
+  for (uint64_t seed = first; system && seed < first + 16; ++seed)
+    runs.push_back(draw_swarm(frame, *search_strategy(**system), seed));
+  return runs;
+}
+
+TEST(DrawnRuns, OfATargetSoonHaveALongPauseOfTheLeaderAndALoadWithoutFaults) {
+  const auto outwaits_the_leader = [](const RunSettings& s) {
+    return s.nemeses == std::vector<std::string>{"pause"} && s.workload == "register" && s.aim == nemesis::kLeader &&
+           *s.fault_length >= 2 * s.cluster.faults.elects_within && s.cluster.request_timeout > *s.fault_length;
+  };
+  const auto only_commits = [](const RunSettings& s) {
+    return s.nemeses == std::vector<std::string>{"none"} && s.rate * s.time_limit >= std::chrono::seconds(999);
+  };
+  int pauses = 0, loads = 0;
+  for (uint64_t first = 1; first < 1'600; first += 16) {
+    const std::vector<RunSettings> runs = two_rounds_of_a_target(first);
+    pauses += std::ranges::any_of(runs, outwaits_the_leader) ? 1 : 0;
+    loads += std::ranges::any_of(runs, only_commits) ? 1 : 0;
+  }
+  EXPECT_GE(pauses, 90) << "of 100";
+  EXPECT_GE(loads, 90) << "of 100";
+}
+
+TEST(DrawnRuns, OfATargetHaveOnlyTheNemesesThatTheUserHasNamed) {
+  SwarmFrame frame;
+  frame.nemeses = {"partition"};
+  for (const RunSettings& s : two_rounds_of_a_target(1, frame)) EXPECT_EQ(s.nemeses, frame.nemeses);
 }
 
 class DrawnRunsOfAProgram : public testing::TestWithParam<const char*> {};
