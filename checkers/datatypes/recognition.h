@@ -24,8 +24,8 @@ struct Recognition {
 // Within a history all values of an operation have the same shape, so the first one stands for the others.
 class Samples {
  public:
-  Samples(const History& history, const std::vector<std::string_view>& names)
-      : history(history), names(names.begin(), names.end()) {}
+  Samples(const History& whole, const std::vector<std::string_view>& seen)
+      : history(whole), names(seen.begin(), seen.end()) {}
 
   bool has(std::string_view f) const { return names.contains(f); }
   bool has_only(std::initializer_list<std::string_view> allowed) const;

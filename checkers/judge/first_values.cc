@@ -47,14 +47,14 @@ class FirstValues {
       return;
     std::string first;
     append_edn(first, *how.initial);
+    std::string otherwise = "begin the history with a write of what each key held";
+    if (has_flag) otherwise = "pass " + excerpt(as_typed({{"initial", first}}));
     for (Result& result : draft.results) {
       if (result.verdict != Verdict::kInvalid) continue;
       result.withdraw(Unknown::kUnclearMeaning, "");
       result.summary = fmt::format("a key held {} before its first write; if keys started empty, {}",
                                    excerpt(to_json(example_)), result.summary);
-      result.advice = "pass --initial null if the store was empty when the history began; otherwise " +
-                      (has_flag ? "pass " + excerpt(as_typed({{"initial", first}}))
-                                : "begin the history with a write of what each key held");
+      result.advice = "pass --initial null if the store was empty when the history began; otherwise " + otherwise;
     }
   }
 

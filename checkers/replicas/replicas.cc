@@ -78,7 +78,7 @@ bool RightlyGone::operator()(std::string_view key, const Value& update) {
   const Value& tag = update["tag"].is_null() ? update["id"] : update["tag"];
   return has(Gone::Kind::kTag, tag.string()) || has(Gone::Kind::kItem, item_of(update).string()) ||
          has(Gone::Kind::kValue, update["value"].string()) ||
-         (update["value"].is_string() && has(Gone::Kind::kAnything, ""));
+         (update["value"].is_string() && has(Gone::Kind::kEverything, ""));
 }
 
 void RightlyGone::build() {
@@ -88,7 +88,7 @@ void RightlyGone::build() {
     if (event.process == kNemesisProcess || event.fields["quiet"].boolean()) continue;
     if ((event.f == "write" || event.f == "delete") && event.type == EventType::kInvoke) {
       const Value& parents = event.fields["parents"];
-      if (!parents.is_list()) gone_.push_back({event.key, Gone::Kind::kAnything, ""});
+      if (!parents.is_list()) gone_.push_back({event.key, Gone::Kind::kEverything, ""});
       for (const Value& parent : parents.list()) gone_.push_back({event.key, Gone::Kind::kValue, parent.string()});
     } else if (event.f == "add" && event.type == EventType::kInvoke && event.value["member"].is_string()) {
       // A second addition of a member supersedes the first.

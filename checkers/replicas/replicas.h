@@ -58,9 +58,9 @@ class RightlyGone {
   // - kTag: one addition to a cart.
   // - kItem: all additions of an item. The cause is a removal without tags, or a second addition of a set's member.
   // - kValue: one value of a register.
-  // - kAnything: all values of a register. The cause is a write without a context. `what` is empty.
+  // - kEverything: all values of a register. The cause is a write without a context. `what` is empty.
   struct Gone {
-    enum class Kind { kTag, kItem, kValue, kAnything };
+    enum class Kind { kTag, kItem, kValue, kEverything };
     std::string_view key;
     Kind kind;
     std::string_view what;

@@ -4,8 +4,8 @@
 namespace harness::servers {
 
 const std::vector<CallRule>& Kernel::rules() const {
-  static const std::vector<CallRule> kNone;
-  return kNone;
+  static const std::vector<CallRule> kNoRules;
+  return kNoRules;
 }
 
 Handled Kernel::handle(const vtime::Call& /*call*/) { return {}; }
