@@ -110,7 +110,6 @@ std::string objection(const fs::path& root, const Include& include) {
   if (contains(kIoLibraries, header) && !may_do_io(file)) return "only node/runtime and harness do I/O";
   if (is_core(file) && contains(kOutsideWorld, header))
     return "the core of the node reads no clock, draws nothing, opens nothing";
-  if (header == "ranges") return "Debian 12's default clang cannot compile its views";
   if (!include.quoted) return {};
 
   if (!fs::exists(root / include.header)) return "not a path from the top of the tree";

@@ -126,11 +126,6 @@ TEST_F(PlantedTree, TheCoreMayNotIncludeClocksThreadsOrFiles) {
                                         HasSubstr("includes mutex: ")));
 }
 
-TEST_F(PlantedTree, NothingMayIncludeViews) {
-  write("checkers/value.cc", "#include <algorithm>\n#include <ranges>\n");
-  EXPECT_THAT(violations(), ElementsAre(HasSubstr("includes ranges: ")));
-}
-
 TEST_F(PlantedTree, OnlyLinesThatIncludeCount) {
   write("node/ring/ring.cc",
         "// #include <random>\nconst char* text = \"#include <mutex>\";\n#define include <thread>\n");

@@ -18,21 +18,14 @@ endfunction()
 
 add_custom_target(fuzz_targets)
 if(DYNAMOCS_FUZZ)
-  # Instrumented code compiles slowly, so the preset builds only the files that the targets reach.
-  function(add_fuzzed_library name)
-    list(TRANSFORM ARGN PREPEND ${CMAKE_SOURCE_DIR}/)
-    add_library(${name} STATIC ${ARGN})
-  endfunction()
-  add_fuzzed_library(node_parsers node/base/bytes.cc node/base/error.cc node/base/hash.cc node/causality/context.cc
-    node/causality/dot.cc node/causality/encoded_record.cc node/causality/linear.cc node/causality/record.cc
-    node/ring/assignment.cc node/ring/balance.cc node/ring/ring.cc node/ring/routing_table.cc node/ring/spread.cc
-    node/causality/record_codec.cc node/wire/message.cc node/wire/resp.cc)
-  add_fuzzed_library(schedule_parser nemesis/action.cc nemesis/crash_point.cc nemesis/partitions.cc nemesis/schedule.cc
-    workloads/operation_words.cc)
-  target_link_libraries(schedule_parser PUBLIC history_formats)
+  # Instrumented code compiles slowly, so the preset builds only those files of the node that the targets reach.
+  set(files base/bytes.cc base/error.cc base/hash.cc causality/context.cc causality/dot.cc causality/encoded_record.cc
+    causality/linear.cc causality/record.cc causality/record_codec.cc ring/assignment.cc ring/balance.cc ring/ring.cc
+    ring/routing_table.cc ring/spread.cc wire/message.cc wire/resp.cc)
+  list(TRANSFORM files PREPEND ${CMAKE_SOURCE_DIR}/node/)
+  add_library(node_parsers STATIC ${files})
 else()
   add_library(node_parsers ALIAS node_core)
-  add_library(schedule_parser ALIAS nemesis)
   add_library(fuzz_replay OBJECT replay.cc)
 endif()
 
@@ -44,5 +37,5 @@ add_fuzz_target(history_log LIBRARIES history_formats)
 add_fuzz_target(values LIBRARIES history_formats)
 add_fuzz_target(peer_message LIBRARIES node_parsers)
 add_fuzz_target(resp LIBRARIES node_parsers)
-add_fuzz_target(schedule LIBRARIES schedule_parser)
+add_fuzz_target(schedule LIBRARIES nemesis)
 add_fuzz_target(storage_record LIBRARIES node_parsers)

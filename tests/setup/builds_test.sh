@@ -18,12 +18,12 @@ case ${1:-} in
     makes_the_same_runs sanitized
     ;;
   Threads) # the live node alone: whole clusters are for `bin/test --threads`
-    needs clang++
+    needs clang++-22
     build_preset tsan dynamo-node node_runtime_test
     ctest --preset tsan --parallel 3
     ;;
   Fuzzers) # the same inputs every time; `tests/fuzz/run.sh 3600` tries its luck
-    needs clang++
+    needs clang++-22
     FUZZ_SEED=1 tests/fuzz/run.sh 20
     ;;
   Gcc)

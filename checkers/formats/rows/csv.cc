@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <ranges>
 #include <utility>
 
 #include "checkers/base/names.h"
@@ -107,8 +108,7 @@ struct CsvHeader {
 void find_roles(CsvHeader& header, const GivenReading& given) {
   std::vector<std::string> names;
   // A wider header is refused, once it is known to be the header.
-  for (size_t i = 0; i < std::min<size_t>(header.row.size(), kMaxFieldsOfOperation); ++i)
-    names.push_back(header.row[i].first);
+  for (const auto& column : header.row | std::views::take(kMaxFieldsOfOperation)) names.push_back(column.first);
   const RowFields fields = guess_fields(names, given);
   header.roles.assign(header.row.size(), FieldRole::kIgnored);
   for (size_t role = 0; role < kRoleCount; ++role) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "checkers/formats/syntax/json.h"
 #include "harness/report/terminal.h"
@@ -121,7 +122,7 @@ Value ProgramWatch::snapshot() const {
                                     : awaited_since ? "flying"
                                                     : "delivered"}});
   }
-  for (auto each = requests_.rbegin(); each != requests_.rend(); ++each) requests.push_back(each->second);
+  for (const auto& [number, asked] : std::views::reverse(requests_)) requests.push_back(asked);
   return Map{{"states", states}, {"logs", logs}, {"messages", messages}, {"requests", requests}};
 }
 

@@ -1,6 +1,7 @@
 // Nodes join, leave, die and are replaced while clients keep working. No strict read may miss an acknowledged write.
 #include <algorithm>
 #include <functional>
+#include <ranges>
 
 #include "tests/node/sim/changing.h"
 
@@ -262,11 +263,8 @@ TEST(Membership, RebalancingMovesRangesOffABusyMemberWithTheirData) {
   }
   const auto keys_of_n1 = [&] {
     int64_t kept = 0;
-    for (int i = 0; i < 5000; ++i) {
-      std::vector<std::string> homes = t.ask_now(1, {"WHERE", std::to_string(i)}).texts();
-      homes.resize(3);
-      kept += std::ranges::count(homes, "n1");
-    }
+    for (int i = 0; i < 5000; ++i)
+      kept += std::ranges::count(t.ask_now(1, {"WHERE", std::to_string(i)}).texts() | std::views::take(3), "n1");
     return kept;
   };
   const int64_t before = keys_of_n1();
