@@ -12,6 +12,7 @@ import shlex
 import subprocess
 import sys
 import tempfile
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -72,37 +73,50 @@ def processor_seconds() -> float:
     return sum(os.times()[2:4])
 
 
-def measure(name: str, store: str) -> str:
+@dataclass
+class Outcome:
+    found: Any = None  # the results of the search that has found the bug
+    flags: list[str] = field(default_factory=list)  # of that search
+    tried: int = 0
+    seconds: float = 0
+    others: list[str] = field(default_factory=list)  # findings that the fixed version has too
+
+
+def find(name: str, store: str, max_seconds: int) -> Outcome:
     bug = BUGS[name]
     broken, fixed = command_for(name, bug.broken), command_for(name, bug.fixed)
     known = Path(store) / "known.txt"
-    others: list[str] = []
-    seed = tried = 0
-    seconds = 0.0
-    while seconds < 60:
+    outcome, seed = Outcome(), 0
+    while outcome.found is None and outcome.seconds < max_seconds:
         seed += 1
-        known.write_text("".join(f"{other}\n" for other in others if others.count(other) >= 3))
-        search = [*bug.flags.split(), "--first-only", "--known", str(known), "--seed", str(seed), "--timeout", "3s"]
-        search += ["--shrink-time", "3s"]
-        began = processor_seconds()
-        found = reconcile(broken, store, *search, "--time-limit", f"{61 - int(seconds)}s", "--histories", "1000000")
-        seconds += processor_seconds() - began
-        tried += found["tried"]
-        failure = found["failure"]
-        if failure is None:
-            continue
-        if reconcile(fixed, store, "--replay", failure["file"], "--timeout", "3s")["valid"] is not True:
-            others.append(failure["name"])
-            continue
-        control = reconcile(fixed, store, *search, "--histories", str(max(200, found["tried"])))
-        return (
-            f"found after {tried} histories, in {seconds:.0f} s of processor time with shrinking; "
-            f"other findings: {sorted(set(others))}; "
-            f"a search of {bug.fixed} finds {control['failure']['name'] if control['failure'] else 'nothing else'} "
-            f"in {control['tried']} histories\n"
-            + "".join(f"    {line[:200]}\n" for line in [failure["name"], *found["wrong"].splitlines()])
-        )
-    return f"missed in {tried} histories; other findings: {sorted(set(others))}"
+        known.write_text("".join(f"{other}\n" for other in outcome.others if outcome.others.count(other) >= 3))
+        outcome.flags = [*bug.flags.split(), "--first-only", "--known", str(known), "--seed", str(seed)]
+        outcome.flags += ["--timeout", "3s", "--shrink-time", "3s"]
+        began, left = processor_seconds(), f"{max_seconds + 1 - int(outcome.seconds)}s"
+        found = reconcile(broken, store, *outcome.flags, "--time-limit", left, "--histories", "1000000")
+        outcome.seconds += processor_seconds() - began
+        outcome.tried += found["tried"]
+        if failure := found["failure"]:
+            if reconcile(fixed, store, "--replay", failure["file"], "--timeout", "3s")["valid"] is True:
+                outcome.found = found
+            else:
+                outcome.others.append(failure["name"])
+    return outcome
+
+
+def measure(name: str, store: str) -> str:
+    outcome = find(name, store, 60)
+    found, others, fixed = outcome.found, sorted(set(outcome.others)), BUGS[name].fixed
+    if found is None:
+        return f"missed in {outcome.tried} histories; other findings: {others}"
+    control = reconcile(command_for(name, fixed), store, *outcome.flags, "--histories", str(max(200, found["tried"])))
+    return (
+        f"found after {outcome.tried} histories, in {outcome.seconds:.0f} s of processor time with shrinking; "
+        f"other findings: {others}; "
+        f"a search of {fixed} finds {control['failure']['name'] if control['failure'] else 'nothing else'} "
+        f"in {control['tried']} histories\n"
+        + "".join(f"    {line[:200]}\n" for line in [found["failure"]["name"], *found["wrong"].splitlines()])
+    )
 
 
 if __name__ == "__main__":

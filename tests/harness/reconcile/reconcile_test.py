@@ -156,7 +156,5 @@ def test_long_values_are_shown_where_they_differ(harness):
 def test_a_published_bug_is_found_and_its_fix_passes_the_same_history(harness, name):
     needs_program("npm")
     benchmark = runpy.run_path(str(TREE / "tests/crdts/published/bugs.py"))
-    bug = benchmark["BUGS"][name]
-    broken, fixed = (benchmark["command_for"](name, version) for version in (bug.broken, bug.fixed))
-    found = harness(f"fuzz reconcile --json --first-only --shrink-time 0s {bug.flags} --reconciler", broken, expect=1).json[0]
-    harness("fuzz reconcile --replay", found["failure"]["file"], "--reconciler", fixed, expect=0)
+    outcome = benchmark["find"](name, str(harness.folder), 120)
+    assert outcome.found, outcome
