@@ -2,7 +2,7 @@
 
 - it begins with one sentence, and has at most 25 rows;
 - it has the read that shows the violation, with the value that the read returned;
-- it has a fault if the violation needs one, and names none that came later.
+- it shows or counts the faults if the violation needs one, and names none that came later.
 """
 
 import json
@@ -45,9 +45,11 @@ def flaws_of(story: Json, witness: Json, events: dict[int, Json], needs_a_fault:
         yield "the violating read is missing"
     elif reads and not any(name in shown[0] for name in names_of(reads[marked[0]["event"]])):
         yield "the value of the violating read is missing"
-    if needs_a_fault and not any(row["kind"] == "fault" for row in rows):
+    # Of many faults, none is picked out by chance.
+    shows_faults = needs_a_fault and not re.search(r"but \d+ had come before|active: \d+ between", str(story["circumstances"]))
+    if shows_faults and not any(row["kind"] == "fault" for row in rows):
         yield "the violation needs a fault, and the story has none"
-    if needs_a_fault and not story["faults"] and witness["family"] != "failed-write":
+    if shows_faults and not story["faults"] and witness["family"] != "failed-write":
         yield "it names no fault"
     if marked and any(fault > marked[0].get("event", fault) for fault in story["faults"]):
         yield "it names a fault that came after the violation"

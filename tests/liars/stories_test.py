@@ -27,10 +27,10 @@ def test_a_short_schedule(harness, schedule):
     assert stories or "crashes" in ended.violated, "only a failed assertion of the node needs no story"
 
 
-# Only real nodes have power-loss; serve-unsynced is the simulated relative of the bug that needs it.
+# Only real nodes have these two faults. serve-unsynced is the simulated relative of the bug that needs power-loss.
 @pytest.mark.long("soak")
 @pytest.mark.together
-@pytest.mark.parametrize("bug", [bug for bug in listed("bugs") if "power-loss" not in flags_for_bug(bug)])
+@pytest.mark.parametrize("bug", [bug for bug in listed("bugs") if not {"power-loss", "damaged-files"} & set(flags_for_bug(bug))])
 def test_a_whole_run(harness, bug):
     ended = harness("run --sim --json --bug", bug, *flags_for_bug(bug), "--seed", SEEDS.get(bug, 1), expect=INVALID)
     expect_good_stories(harness, needing_a_fault(harness, ended.violated))

@@ -53,8 +53,8 @@ class Case(InFolder):
         for verdict, code in (("valid", VALID), ("invalid", INVALID)):
             files = [row[0] for row in rows if row[4] == verdict][::every]
             assert files
-            for file in files:
-                self.expect(code, "harness", "check", corpus / file, "--model", model)
+            for file in files:  # the labels are about linearizability, also where no cas has succeeded
+                self.expect(code, "harness", "check", corpus / file, "--model", model, "--checker", "linearizable")
 
 
 @pytest.mark.together
@@ -246,7 +246,8 @@ def test_it():
     h = History(); h.record("put", "x", "a", lambda: None); h.record("get", "x", None, lambda: "SHOWN"); h.check()""",
             "it_test.go": 'package it\nimport ("bytes"; "encoding/json"; "os"; "os/exec"; "sync"; "testing"; "time")\n'
             + block("guides/test-suites.md", "go") + """func TestIt(t *testing.T) {
-                var h History; h.Record("put", "x", "a", func() (any, error) { return nil, os.ErrDeadlineExceeded })
+                var h History; h.Record("put", "x", "old", func() (any, error) { return nil, nil })
+                h.Record("put", "x", "a", func() (any, error) { return nil, os.ErrDeadlineExceeded })
                 h.Record("get", "x", nil, func() (any, error) { return "a", nil })
                 h.Record("get", "x", nil, func() (any, error) { return "SHOWN", nil }); h.Check(t) }""",
             "It.java": "import java.util.*; import java.util.concurrent.*; import com.google.gson.Gson;"
