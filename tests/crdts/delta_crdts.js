@@ -19,7 +19,14 @@ const KINDS = {
 };
 const type = process.argv[2];
 
-const text = (/** @type {unknown} */ data) => encode(data).toString("base64");
+// The library leaves keys that are arrays in its causal contexts. It never looks them up, and once decoded they are no longer
+// equal, so each merge would double them until an answer takes too long.
+/** @param {any} data */
+function text(data) {
+  const context = data?.cc?.cc;
+  for (const key of context?.keys() ?? []) if (Array.isArray(key)) context.delete(key);
+  return encode(data).toString("base64");
+}
 
 /** @type {(replica: any, request: any) => unknown} */
 function update(replica, { op, item, value, time, amount }) {
