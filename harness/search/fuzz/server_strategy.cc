@@ -210,7 +210,7 @@ void choose_load(const SwarmFrame& frame, const System& system, RunSettings& s, 
   spread_over_the_run(operations, s);
 }
 
-// The workloads take turns, so that each soon meets every aim. Chance lets a seed escape one that the flags rule out.
+// The workloads mostly take turns, so that each soon meets every aim.
 std::string choose_workload(const std::vector<std::string>& all, uint64_t seed, Random& random) {
   const uint64_t turn = seed / kSeedsPerRound + seed % kSeedsPerRound;
   return random.chance(95) ? all[turn % all.size()] : one_of(all, random);

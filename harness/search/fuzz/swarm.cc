@@ -162,8 +162,11 @@ RunSettings draw_swarm(const SwarmFrame& frame, const SearchStrategy& strategy, 
     return draw_swarm(of_seed, strategy, seed);
   }
   Random random(seed * 0x9e3779b97f4a7c15u + 1);
-  while (true) {
-    RunSettings s = draw_candidate(strategy, frame, seed, random);
+  constexpr uint64_t kTriesOfEachAim = 200;
+  for (uint64_t tries = 0;; ++tries) {
+    // The number of a seed may fix its aim. If the flags rule that out, it takes the aim of a later seed.
+    RunSettings s = draw_candidate(strategy, frame, seed + tries / kTriesOfEachAim, random);
+    s.cluster.seed = seed;
     // Picks new random settings if these contradict each other or leave no time for a fault.
     if (!is_possible(s, strategy.system())) continue;
     strategy.vary(s, frame, random);

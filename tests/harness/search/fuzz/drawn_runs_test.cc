@@ -112,6 +112,19 @@ TEST(DrawnRuns, OfATargetHaveOnlyTheNemesesThatTheUserHasNamed) {
   for (const RunSettings& s : two_rounds_of_a_target(1, frame)) EXPECT_EQ(s.nemeses, frame.nemeses);
 }
 
+TEST(DrawnRuns, OfATargetFitATimeLimitThatIsTooShortForALongPause) {
+  SwarmFrame frame;
+  frame.time_limit = Millis(4'000);
+  for (const std::vector<std::string>& named : {std::vector<std::string>(), {"pause"}}) {
+    frame.nemeses = named;
+    uint64_t seed = 1;
+    for (const RunSettings& s : two_rounds_of_a_target(seed, frame)) {
+      EXPECT_EQ(s.cluster.seed, seed++);
+      EXPECT_EQ(s.time_limit, *frame.time_limit);
+    }
+  }
+}
+
 class DrawnRunsOfAProgram : public testing::TestWithParam<const char*> {};
 
 TEST_P(DrawnRunsOfAProgram, SLOW_AreLegalAndRepeat) {
