@@ -7,6 +7,7 @@
 
 #include "checkers/input.h"
 #include "tests/checkers/cases.h"
+#include "tests/checkers/counter/brute_sums.h"
 #include "tests/checkers/draws.h"
 
 namespace checkers {
@@ -237,28 +238,6 @@ History nearly_right(Choices& choices, bool decrements) {
   return std::move(s.history);
 }
 
-// True if the read's value is the sum of all adds acknowledged before the read, plus some subset of the adds that were
-// concurrent or have an unknown outcome.
-bool is_a_sum(const Operation& read, const Operations& operations) {
-  int64_t rest = read.result().integer();
-  std::vector<int64_t> open;
-  for (const Operation& add : operations.all()) {
-    if (add.f() != "add" || add.failed() || add.invoked > read.returned) continue;
-    const int64_t delta = add.argument().integer();
-    if (add.ok() && add.returned < read.invoked) {
-      rest -= delta;
-    } else {
-      open.push_back(delta);
-    }
-  }
-  for (uint32_t subset = 0; subset < uint32_t{1} << open.size(); ++subset) {
-    int64_t sum = 0;
-    for (size_t i = 0; i < open.size(); ++i) sum += (subset >> i & 1) != 0 ? open[i] : 0;
-    if (sum == rest) return true;
-  }
-  return false;
-}
-
 // True if the read returned less than an earlier read plus the increments that ran entirely between the two reads.
 // Always false if a decrement may have taken effect.
 bool went_back(const Operation& read, const Operations& operations) {
@@ -287,7 +266,7 @@ TEST(CounterFromElsewhere, SLOW_IsRejectedExactlyIfAReadIsNoSumOrWentBack) {
       bool no_sum = false, backwards = false;
       for (const Operation& read : operations.all()) {
         if (read.f() != "read" || !read.ok()) continue;
-        no_sum = no_sum || !is_a_sum(read, operations);
+        no_sum = no_sum || !brute_sums(read, operations).fresh.contains(read.result().integer());
         backwards = backwards || went_back(read, operations);
       }
       const Result result = counter(history);

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checkers/operations.h"
+#include "tests/checkers/counter/brute_sums.h"
 #include "tests/checkers/draws.h"
 #include "tests/checkers/scenario.h"
 #include "tests/generators.h"
@@ -42,19 +43,6 @@ Scenario random_counter(Choices choices) {
   return s;
 }
 
-// The possible sums of all the adds in `must` and any subset of those in `may`.
-std::set<int64_t> brute_sums(const std::vector<int64_t>& must, const std::vector<int64_t>& may) {
-  int64_t base = 0;
-  for (const int64_t delta : must) base += delta;
-  std::set<int64_t> sums;
-  for (uint32_t subset = 0; subset < (1u << may.size()); ++subset) {
-    int64_t sum = base;
-    for (size_t i = 0; i < may.size(); ++i) sum += (subset >> i & 1) != 0 ? may[i] : 0;
-    sums.insert(sum);
-  }
-  return sums;
-}
-
 bool is_within(const std::set<int64_t>& sums, int64_t value) {
   return *sums.begin() <= value && value <= *sums.rbegin();
 }
@@ -71,28 +59,24 @@ bool is_traceable(const Operations& operations) {
 RC_GTEST_PROP(CounterReads, AreStaleExactlyIfNoSubsetOfTheOpenIncrementsExplainsThem, ()) {
   const Scenario s = random_counter(Choices(*draws()));
   const Operations operations(s.history);
-  int64_t expected = 0;
+  int64_t stale = 0, impossible = 0;
   for (const Operation& read : operations.all()) {
     if (read.f() != "read" || !read.ok()) continue;
-    std::vector<int64_t> must, may, attempted;
-    for (const Operation& add : operations.all()) {
-      if (add.f() != "add" || add.failed() || add.invoked > read.returned) continue;
-      (add.ok() && add.returned < read.invoked ? must : may).push_back(add.argument().integer());
-      attempted.push_back(add.argument().integer());
-    }
     const int64_t value = read.result().integer();
-    const std::set<int64_t> possible = brute_sums({}, attempted), fresh = brute_sums(must, may);
-    if (!is_within(possible, value)) continue;  // the checker `counter` reports such impossible values
+    const BruteSums sums = brute_sums(read, operations);
+    if (!is_within(sums.attempted, value)) continue;  // the checker `counter` reports such impossible values
     if (!is_traceable(operations)) {
-      expected += !is_within(fresh, value);
-    } else if (possible.contains(value)) {
-      expected += !fresh.contains(value);
+      stale += !is_within(sums.fresh, value);
+    } else if (sums.attempted.contains(value)) {
+      stale += !sums.fresh.contains(value);
     } else {
-      RC_ASSERT(check(s.history, "counter").violations > 0);
-      return;
+      ++impossible;  // it may be stale too, if it counts one update twice and lacks another
     }
   }
-  RC_ASSERT(check(s.history, "quorum-reads").violations == expected);
+  if (impossible > 0) RC_ASSERT(check(s.history, "counter").violations > 0);
+  const int64_t reported = check(s.history, "quorum-reads").violations;
+  RC_ASSERT(reported >= stale);
+  RC_ASSERT(reported <= stale + impossible);
 }
 
 RC_GTEST_PROP(CounterFinals, AreRejectedExactlyIfNoSubsetOfTheIndeterminateIncrementsAddsUp, ()) {
@@ -100,11 +84,7 @@ RC_GTEST_PROP(CounterFinals, AreRejectedExactlyIfNoSubsetOfTheIndeterminateIncre
   const auto value = *generators::in_range<int64_t>(-12, 30);
   s.final_read(1'000, "k", "n1", Value(value));
   const Operations operations(s.history);
-  std::vector<int64_t> must, may;
-  for (const Operation& add : operations.all()) {
-    if (add.f() == "add" && !add.failed()) (add.ok() ? must : may).push_back(add.argument().integer());
-  }
-  const bool possible = brute_sums(must, may).contains(value);
+  const bool possible = brute_sums(operations.all().back(), operations).fresh.contains(value);
   // The checker judges earlier reads too. Mark those reads as failed, so that only the final read is compared with
   // brute force.
   History last = s.history;
