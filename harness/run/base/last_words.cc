@@ -31,7 +31,8 @@ constexpr const char* kRuntimeErrors[] = {"panic: runtime error: *",
 constexpr const char* kFatalLines[] = {"*fatal*", "*panic*", "*assert*", "*critical*"};
 constexpr const char* kErrorLines[] = {"*error*",     "*exception*", "*cannot*",  "*can't*",   "*could not*",
                                        "*unable to*", "*failed*",    "*corrupt*", "*invalid*", "*mismatch*"};
-constexpr const char* kBanners[] = {"=== * BUG REPORT START*"};  // of Redis and its forks
+constexpr const char* kExitNotices[] = {"* Exiting JVM with code *"};  // ZooKeeper logs this after every fatal error
+constexpr const char* kBanners[] = {"=== * BUG REPORT START*"};        // of Redis and its forks
 constexpr const char* kErrorsUnderBanner[] = {"* ==> *", "*Guru Meditation: *"};
 constexpr const char* kFramesOfRuntime[] = {"", "panic", "runtime.*", "*log.*", "go.uber.org/zap*", "__*"};
 
@@ -93,14 +94,17 @@ std::string error_under_banner(const OutputLines& lines) {
   return "";
 }
 
-// A store may log its error, and then some lines about shutting down.
+// A store may log its error, then a stack of any length, and then some lines about shutting down.
 std::string error_near_the_end(const OutputLines& lines) {
-  constexpr size_t kLines = 10;
+  constexpr size_t kMessages = 10;
   if (std::ranges::any_of(lines, [](const std::string& each) { return fits_any(each, kPanics); })) return "";
+  std::vector<size_t> latest_first;
+  for (size_t i = lines.size(); i-- > 0 && latest_first.size() < kMessages;) {
+    if (!fits_any(lines[i], kAfterMessage) && !fits_any(lines[i], kExitNotices)) latest_first.push_back(i);
+  }
   for (const auto patterns : {std::span<const char* const>(kFatalLines), std::span<const char* const>(kErrorLines)}) {
-    for (size_t i = lines.size(); i-- > 0 && i + kLines >= lines.size();) {
-      if (!fits_any(lines[i], kAfterMessage) && fits_any(lines[i], patterns, FNM_CASEFOLD))
-        return words_in_line(lines, i).message;
+    for (const size_t i : latest_first) {
+      if (fits_any(lines[i], patterns, FNM_CASEFOLD)) return words_in_line(lines, i).message;
     }
   }
   return "";

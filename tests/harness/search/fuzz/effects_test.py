@@ -256,19 +256,26 @@ def test_a_line_of_an_earlier_version_keeps_its_meaning(store, folder, flaws, li
 
 
 BANNER = "=== REDIS BUG REPORT START: Cut & paste starting from here ===\n"
+JAVA_STACK = "\tat store.Log.open(Log.java:7)\n" + "\tat store.Main.start(Main.java:9)\n" * 20
 
 
 @pytest.mark.together
 @pytest.mark.parametrize("output, signature, earlier", [
     ("FATAL: bad checksum\nerror: giving up\nbye", "crash: exit code 2: FATAL: bad checksum", "crash: exit code 2: bye"),
     ("cannot read the index\nclosing files", "crash: exit code 2: cannot read the index", "crash: exit code 2: closing files"),
+    (f"java.io.IOException: bad header\n{JAVA_STACK}closing files",
+     "crash: exit code 2: java.io.IOException: bad header, in store.Log.open", "crash: exit code 2: closing files"),
+    (f"java.lang.RuntimeException\n{JAVA_STACK}Caused by: java.io.EOFException\n{JAVA_STACK}ERROR Exiting JVM with code 2",
+     "crash: exit code 2: Caused by: java.io.EOFException, in store.Log.open", "crash: exit code 2: ERROR Exiting JVM with code"),
+    (f"java.net.ConnectException\n{JAVA_STACK}cannot read the index\nERROR Exiting JVM with code 2",
+     "crash: exit code 2: cannot read the index", "crash: exit code 2: ERROR Exiting JVM with code"),
     (BANNER + "7:M 10:11:12.5 # === ASSERTION FAILED ===\n7:M 10:11:12.5 # ==> db.c:7 'size' is not true",
      "error in a node: exit code 2: # ==> db.c: 'size' is not true", "error in a node: exit code 2: === REDIS BUG *"),
     (BANNER + "EIP:\nredis-server *:7000(expireIfNeeded+0x1a)[0x55]", "error in a node: exit code 2: a fault in expireIfNeeded",
      "error in a node: exit code 2: === REDIS BUG *"),
     (BANNER.replace("REDIS", "VALKEY") + "Guru Meditation: bad file\nEIP:\nvalkey-server(printReport+0x1a)[0x55]\nbye",
      "crash: exit code 2: Guru Meditation: bad file", "crash: exit code 2: bye"),
-], ids=["fatal", "error", "assertion", "fault", "fault-in-the-report"])
+], ids=["fatal", "error", "long-stack", "cause", "earlier-stack", "assertion", "fault", "fault-in-the-report"])
 def test_a_crash_is_named_by_its_error_whatever_follows(store, folder, output, signature, earlier):
     (folder / "output").write_text(output + "\n")
     store(script='if [ -f $3/log ]; then cat output; exit 2; fi; exec ./server "$@"')
