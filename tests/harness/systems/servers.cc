@@ -115,6 +115,7 @@ void RedisServer::start() {
   if (pid_ == 0) {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (::getppid() != parent) ::_exit(127);
+    ::setpgid(0, 0);  // if it is paused in the group that all tests share, it may get SIGHUP
     const int log = ::open((directory_ / "log").c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
     ::dup2(log, 1);
     ::dup2(log, 2);

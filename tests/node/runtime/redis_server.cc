@@ -32,6 +32,7 @@ void RedisServer::start() {
   pid_ = fork();
   if (pid_ != 0) return;
   prctl(PR_SET_PDEATHSIG, SIGKILL);
+  setpgid(0, 0);  // if it is paused in the group that all tests share, it may get SIGHUP
   const int null = open("/dev/null", O_RDWR);
   dup2(null, STDOUT_FILENO);
   dup2(null, STDERR_FILENO);

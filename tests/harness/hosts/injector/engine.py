@@ -36,7 +36,10 @@ class ServerTest(InFolder):
         self.server = self.start(PROGRAM, "serve", str(self.folder), "1", *rules)
 
     def start(self, *argv: str) -> "subprocess.Popen[str]":
-        process = subprocess.Popen(argv, cwd=self.folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        """The process gets a group of its own, so that tests can pause it. The group that all tests share is orphaned
+        under `setsid` and in CI. Linux then sends it SIGHUP if a search's worker ends while one of its members is stopped."""
+        process = subprocess.Popen(argv, cwd=self.folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
+                                   process_group=0)
         self.resources.callback(process.communicate)
         self.resources.callback(process.kill)
         return process

@@ -34,6 +34,7 @@ class Lab(Cluster):
 
     def start(self, *words: object) -> subprocess.Popen[str]:
         return subprocess.Popen([str(word) for word in (self.harness, *words)], cwd=self.folder, text=True,
+                                process_group=0,  # if it is paused in the group that all tests share, it may get SIGHUP
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env={**os.environ, "COLUMNS": "500"})
 
     @staticmethod
