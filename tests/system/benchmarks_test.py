@@ -15,7 +15,8 @@ import pytest
     ("ring --seeds 1", r"5, all from the start 0\.\d"),
     ("transactions --operations 100", r"list-append 100 \d"),
     ("files --operations 5000", r"registers 50,000 .* valid"),
-    ("sim --bug double-increment --rounds 1", r"double-increment [\w-]+: .* → \d"),  # parallel seeds finish in any order
+    # Three checkers report this bug. The table shows the finding that has shrunk furthest within the time limit.
+    ("sim --bug double-increment --rounds 1", r"double-increment (counter|quiet-writes|quorum-reads): .* → \d"),
     ("maelstrom --rounds 1 --time-limit 200ms", r"messages a second \d"),
     ("fuzz --seeds 2", "1.00 ×"),
 ])
