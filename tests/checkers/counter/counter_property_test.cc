@@ -59,13 +59,14 @@ bool is_traceable(const Operations& operations) {
 RC_GTEST_PROP(CounterReads, AreStaleExactlyIfNoSubsetOfTheOpenIncrementsExplainsThem, ()) {
   const Scenario s = random_counter(Choices(*draws()));
   const Operations operations(s.history);
+  const bool traceable = is_traceable(operations);
   int64_t stale = 0, impossible = 0;
   for (const Operation& read : operations.all()) {
     if (read.f() != "read" || !read.ok()) continue;
     const int64_t value = read.result().integer();
     const BruteSums sums = brute_sums(read, operations);
     if (!is_within(sums.attempted, value)) continue;  // the checker `counter` reports such impossible values
-    if (!is_traceable(operations)) {
+    if (!traceable) {
       stale += !is_within(sums.fresh, value);
     } else if (sums.attempted.contains(value)) {
       stale += !sums.fresh.contains(value);
