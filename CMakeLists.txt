@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(dynamocs VERSION 0.7.0 LANGUAGES CXX)
+project(dynamocs VERSION 0.8.0 LANGUAGES CXX)
 
 include(cmake/Optimisation.cmake)
 if(NOT PROJECT_IS_TOP_LEVEL)

@@ -153,6 +153,7 @@ warm_sources(checkers
   quiet/quiet_writes.cc
   quorum/quorum_cart.cc
   quorum/quorum_counter.cc
+  quorum/overlap.cc
   quorum/quorum_reads.cc
   quorum/quorum_register.cc
   reads/delta.cc

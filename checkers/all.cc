@@ -91,7 +91,7 @@ const std::vector<Checker>& table_of_checkers() {
         "every session sees causes before effects, and all sessions agree on the order of concurrent writes (CCv)"},
        check_causal_convergent},
       {{"quorum-reads",
-        "with strict quorums and R+W > N, a read reflects every write that was acknowledged before the read began"},
+        "a read reflects every write that was acknowledged before it began, if their quorums had to overlap"},
        check_quorum_reads},
       {.info = {"linearizable",
                 "each operation takes effect atomically between its invocation and its completion; each key is checked "

@@ -39,16 +39,15 @@ add_library(node_core STATIC
   replica/counter.cc
   replica/linear.cc
   handoff/handoff.cc
+  handoff/misplaced.cc
   antientropy/fetcher.cc
   antientropy/merkle_sync.cc
   antientropy/reaper.cc
-  antientropy/recovery.cc
-  antientropy/old_image.cc
   reconfiguration/change.cc
   reconfiguration/voters.cc
   reconfiguration/introductions.cc
   reconfiguration/transfer.cc
-  reconfiguration/misplaced.cc
+  reconfiguration/old_image.cc
   reconfiguration/membership.cc
   reconfiguration/heartbeats.cc
   coordinator/request.cc
@@ -86,5 +85,6 @@ cold_sources(node_core
   commands/ring_view.cc
   reconfiguration/paxos.cc
   wire/greeting.cc)
+target_link_libraries(node_core PUBLIC fmt::fmt)
 
 add_subdirectory(runtime)

@@ -30,13 +30,13 @@ class ChangeLog {
   // The entries added so far. The caller stores them and clears the string.
   std::string& bytes() { return bytes_; }
 
-  // ---- Entries
-  enum class Kind : uint8_t { kStarted = 1, kHeld, kChanged, kOnDisk };
+  // ---- Entries. Each begins with its position in Entry, counted from 1, and then has its fields (wire/fields.h).
   // The node has started. The next entries are of type Held, and list the contents of the node's disk.
   struct Started {
     Instant at{0};
     uint64_t version = 0;
     std::string_view table;  // the initial routing table; a Changed entry may replace it
+    static void fields(auto& wire, auto& e) { wire(e.at, e.version, e.table); }
   };
   // Lists the records and hints that were on the node's disk at start-up. Each is given as a hash of its key and a hash
   // of its value.
@@ -45,8 +45,14 @@ class ChangeLog {
       Table table = Table::kRecords;
       uint64_t key = 0;
       uint64_t value = 0;
+      static void fields(auto& wire, auto& e) {
+        wire.choice(e.table, Table::kState);
+        wire.hash(e.key);
+        wire.hash(e.value);
+      }
     };
     std::vector<Item> items;
+    static void fields(auto& wire, auto& e) { wire(e.items); }
   };
   struct Changed {
     Instant at{0};
@@ -58,10 +64,18 @@ class ChangeLog {
     bool erased = false;
     bool merged = false;     // true: `bytes` is a delta merged into the previous state; false: the whole state
     std::string_view bytes;  // an encoded record, or a routing table if the key is Replica::kTableKey
+    static void fields(auto& wire, auto& e) {
+      wire(e.at, e.number);
+      wire.choice(e.table, Table::kState);
+      wire(e.key);
+      wire.choice(e.cause, Cause::Kind::kReap);
+      wire(e.peer, e.erased, e.merged, e.bytes);
+    }
   };
   struct OnDisk {
     Instant at{0};
     uint64_t through = 0;  // all Changed entries with a number up to `through` are on disk
+    static void fields(auto& wire, auto& e) { wire(e.at, e.through); }
   };
   using Entry = std::variant<Started, Held, Changed, OnDisk>;
   static constexpr uint64_t kVersion = 1;
@@ -71,7 +85,7 @@ class ChangeLog {
   static std::optional<Entry> read(std::string_view& log);
 
  private:
-  void add(const std::string& entry);
+  void add(const Entry& entry);
   void changed(Instant now, const Persist& persist);
 
   std::string first_table_;

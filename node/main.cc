@@ -56,7 +56,7 @@ tl::expected<std::unique_ptr<node::Storage>, std::string> open_storage(const nod
   const node::Options& options = line.options;
   auto storage = line.storage == node::StorageKind::kLmdb
                      ? node::open_lmdb_storage({.directory = options.process.data, .bug = options.bug})
-                     : node::open_redis_storage({.address = line.redis, .name = options.name, .bug = options.bug});
+                     : node::open_redis_storage(node::redis_options(line));
   if (!storage) return storage;
   return node::with_checksums(std::move(*storage), node::RuntimeHooks(options.bug));
 }

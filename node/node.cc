@@ -7,11 +7,11 @@
 
 #include "node/antientropy/merkle_sync.h"
 #include "node/antientropy/reaper.h"
-#include "node/antientropy/recovery.h"
 #include "node/base/holds.h"
 #include "node/client/client_api.h"
 #include "node/client/early_requests.h"
 #include "node/handoff/handoff.h"
+#include "node/handoff/misplaced.h"
 #include "node/reconfiguration/heartbeats.h"
 #include "node/reconfiguration/membership.h"
 #include "node/replica/responder.h"
@@ -24,21 +24,20 @@ struct Node::Core {
       : replica(options, incarnation, now),
         responder(replica),
         handoff(replica),
-        merkle_sync(replica),
-        recovery(replica, merkle_sync),
-        old_image(replica, recovery),
+        merkle_sync(replica, handoff),
+        transfer(replica, merkle_sync),
+        old_image(replica, transfer),
         reaper(replica),
         coordinator(replica),
-        transfer(replica),
         misplaced(replica),
-        membership(replica, transfer, misplaced, old_image),
+        membership(replica, transfer, old_image),
         heartbeats(replica, membership),
         client_api(replica, coordinator, handoff, membership),
         early_requests(client_api),
         hooks(replica, coordinator, membership) {
     replica.before_drop = [this](const std::string& key, const Record& record) { coordinator.remember(key, record); };
     replica.before_adopt = [this](Turn& turn, const RoutingTable& table) {
-      if (membership.needs_refill(table)) recovery.mark_incomplete(turn);
+      if (membership.needs_refill(table)) transfer.mark_incomplete(turn);
     };
   }
 
@@ -50,17 +49,15 @@ struct Node::Core {
   void on_message(Turn& turn, std::string_view packet, Instant arrived);
   void prefetch(auto each_key);
   bool check_epoch(Turn& turn, NodeIndex from, const Message& message);
-  bool may_answer(const ReadRequest& read, uint64_t epoch, bool sender_greets) const;
+  bool may_answer(const ReadRequest& read, uint64_t epoch) const;
   void on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello);
-  void on_body(Turn& turn, NodeIndex from, const RequestId& id, Body& body);
-  bool on_sync(Turn& turn, NodeIndex from, const RequestId& id, Body& body);
-  bool on_change(Turn& turn, NodeIndex from, Body& body);
+  void on_body(Turn& turn, NodeIndex from, Message& message);
   void on_link(Turn& turn, const LinkChanged& link);
   void on_disk_failure(Turn& turn, const PersistFailed& failure);
   void on_due(Turn& turn, Instant due, const Timer& timer);
-  void on_persisted(Turn& turn, uint64_t through);
+  void on_input(Turn& turn, Input& input);
   bool compares_replicas() const;
-  std::array<Fetcher*, 3> fetchers() { return {&transfer.fetcher, &recovery.fetcher, &client_api.snapshots.fetcher}; }
+  std::array<Fetcher*, 2> fetchers() { return {&transfer.fetcher, &client_api.snapshots.fetcher}; }
   void settle(Turn& turn);
   void set_alarm(Turn& turn);
 
@@ -68,11 +65,10 @@ struct Node::Core {
   Responder responder;
   Handoff handoff;
   MerkleSync merkle_sync;
-  Recovery recovery;
+  Transfer transfer;
   OldImage old_image;
   Reaper reaper;
   Coordinator coordinator;
-  Transfer transfer;
   MisplacedRecords misplaced;
   Membership membership;
   Heartbeats heartbeats;
@@ -104,7 +100,7 @@ bool expired(const Turn& turn, Instant arrived, const Body& body) {
 // nodes send at about the same moment, so an idle node wakes once per interval instead of once per peer. If the wall
 // clock jumps, one wait is up to half an interval longer or shorter.
 Instant next_aligned_tick(const Turn& turn, Duration interval) {
-  const Instant next = turn.now + interval - Duration(turn.wall) % interval;
+  const Instant next = turn.now + interval - std::chrono::milliseconds(turn.wall_ms()) % interval;
   return next - turn.now < interval / 2 ? next + interval : next;
 }
 
@@ -129,8 +125,7 @@ Cause::Kind cause_of(const Timer& timer) {
 // records could resurrect deleted keys.
 bool relies_on_disk(const Body& body) {
   if (const auto* read = std::get_if<ReadRequest>(&body)) return !read->hints;
-  return holds<Prepare, Accept, SyncGroups, SyncSlots, SyncBranches, SyncLeaves, SyncWant, SyncPull, Fetch,
-               MisplacedKnown>(body);
+  return holds<Prepare, Accept, SyncGroups, SyncSlots, SyncBranches, SyncLeaves, SyncWant, Fetch, MisplacedKnown>(body);
 }
 
 // Whether the message is part of a client's request, and so counts towards this node's load.
@@ -162,10 +157,9 @@ void Node::Core::begin(Turn& turn) {
   const Options& options = replica.options();
   hooks.begin(turn);
   if (!damaged.empty()) discard_damaged(turn);
-  if (!owner_known) {
-    replica.journal.write(turn, replica.timers, Table::kState, kOwnerKey, replica.options().name);
-    early_requests.hold_until(turn.now + options.await_members);
-  }
+  if (!owner_known) replica.journal.write(turn, replica.timers, Table::kState, kOwnerKey, options.name);
+  // With N=1 a request needs no other node, so none would tell this one that its routing table is out of date.
+  if (replica.replicas() == 1) early_requests.hold_until(turn.now + options.await_members);
   replica.liveness.begin(turn.now);
   replica.profiles.begin(turn.wall, second_address);
   membership.voters.begin(turn);
@@ -188,7 +182,7 @@ void Node::Core::discard_damaged(Turn& turn) {
       LogLine{"damaged records, which are fetched again from other replicas: " + std::to_string(damaged.size()) +
               ", the first with the stored key " + to_hex(damaged.front().key)});
   replica.guard.complete = false;
-  recovery.mark_incomplete(turn);
+  transfer.mark_incomplete(turn);
   for (const StoredItem& item : std::exchange(damaged, {})) {
     replica.journal.write(turn, replica.timers, item.table, item.key, std::nullopt);
   }
@@ -204,7 +198,7 @@ bool Node::Core::load(StoredItem& item) {
     if (item.key == Paxos::kStateKey) return membership.paxos.load(item.value);
     if (item.key == Voters::kDiskKey) return membership.voters.load_disk(item.value);
     if (item.key == Voters::kFounderKey) return membership.voters.load_founder(item.value);
-    if (item.key == Recovery::kCompleteKey) replica.guard.complete = true;
+    if (item.key == Transfer::kCompleteKey) replica.guard.complete = true;
     if (item.key == kOwnerKey) return owner_known = true;
     if (item.key.starts_with(OldImage::kAsideKey)) return old_image.load(item.key, std::move(item.value)), true;
     if (item.key.front() == Journal::kBookkeeping) return membership.introductions.load(item.key, item.value);
@@ -230,12 +224,11 @@ bool Node::Core::load(StoredItem& item) {
 
 void Node::Core::begin_epoch(Turn& turn) {
   merkle_sync.begin_epoch();
-  membership.needs_refill(replica.table()) ? recovery.begin_anew(turn) : recovery.begin_epoch(turn);
-  transfer.begin_epoch(turn);
+  membership.needs_refill(replica.table()) ? transfer.recover(turn) : transfer.begin_epoch(turn);
   misplaced.begin_epoch();
   handoff.begin_epoch();
-  coordinator.begin_epoch(turn);
   membership.introductions.begin_epoch(turn);
+  coordinator.begin_epoch(turn);
   membership.begin_epoch(turn);
 }
 
@@ -256,22 +249,17 @@ void Node::Core::on_message(Turn& turn, std::string_view packet, Instant arrived
   if (is_request(message.body)) replica.meter.count_peer();
   turn.cause.kind = cause_of(message);
   if (replica.journal.detail == Start::Detail::kChange) turn.cause.peer = message.from;
-  if (const auto* hello = std::get_if<Hello>(&message.body)) return on_hello(turn, from, message.epoch, *hello);
-  const bool greets = !membership.introductions.may_never_greet(message.epoch);
-  if (greets && relies_on_disk(message.body) && !membership.introductions.met(turn, from)) return;
-  const auto* read = std::get_if<ReadRequest>(&message.body);
-  if (read != nullptr && !may_answer(*read, message.epoch, greets)) return;
-  on_body(turn, from, message.id, message.body);
-  if (!greets && holds<ReadReply>(message.body)) coordinator.on_witness(turn, from);
+  if (relies_on_disk(message.body) && !membership.introductions.met(turn, from)) return;
+  const bool compares = holds<SyncGroups, SyncSlots, SyncBranches, SyncLeaves, SyncWant>(message.body);
+  if (!compares || merkle_sync.compares_with(from, turn.now)) on_body(turn, from, message);
 }
 
 // Whether this node may answer a peer's read. `epoch` is the epoch of the peer's routing table. Before a strict read,
-// other replicas must have confirmed in Hello messages that this node's disk was not rolled back. This check is skipped
-// if `sender_greets` is false, which means that the peer may run an old version that never sends Hello.
-bool Node::Core::may_answer(const ReadRequest& read, uint64_t epoch, bool sender_greets) const {
+// other replicas must have confirmed in Hello messages that this node's disk was not rolled back.
+bool Node::Core::may_answer(const ReadRequest& read, uint64_t epoch) const {
   const Slot slot = slot_of(read.key);
   ReadGuard::Read kind{.sloppy = read.hints, .for_peer = true};
-  if (!kind.sloppy && sender_greets) {
+  if (!kind.sloppy) {
     // The peer's routing table is newer than ours, and may already list this node as a full owner of the slot. Do not
     // answer until this node has fetched the slot's data.
     if (epoch > replica.table().epoch && transfer.lacks(slot)) return false;
@@ -287,7 +275,8 @@ void Node::Core::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hell
   membership.introductions.on_hello(turn, from, epoch, hello);
   // If the Hello revealed that our disk was rolled back, restart the open reads: they may have used its stale data.
   if (was_complete && !replica.guard.complete) coordinator.begin_epoch(turn);
-  coordinator.on_witness(turn, from);
+  if (std::erase(replica.guard.silent_witnesses, from) > 0) coordinator.continue_reads(turn, replica.self());
+  if (epoch == replica.table().epoch) early_requests.hold_until(turn.now);
 }
 
 // Compares the message's epoch with ours, and returns whether to process the message. If the epochs differ, also makes
@@ -320,84 +309,58 @@ bool Node::Core::check_epoch(Turn& turn, NodeIndex from, const Message& message)
   return accepted;
 }
 
-void Node::Core::on_body(Turn& turn, NodeIndex from, const RequestId& id, Body& body) {
-  if (auto* heartbeat = std::get_if<Heartbeat>(&body)) {
-    heartbeats.on_heartbeat(turn, from, *heartbeat);
-  } else if (auto* write = std::get_if<WriteRequest>(&body)) {
-    const bool is_news = responder.on_write(turn, from, id, *write), is_hint = write->left_ms == 0;
-    if (is_news && is_hint) merkle_sync.on_supplied(Ring::kNobody, write->delta.size(), turn.now);
-  } else if (auto* written = std::get_if<WriteReply>(&body)) {
-    const bool background = id.incarnation == replica.request_incarnation() && !written->refused &&
-                            (handoff.delivered(turn, id) || misplaced.acknowledged(turn, id));
-    if (!background) coordinator.on_write_reply(turn, from, id, written->refused);
-  } else if (auto* read = std::get_if<ReadRequest>(&body)) {
-    if (hooks.delays_answer(turn, from, id, *read)) return;
-    responder.on_read(turn, from, id, *read);
-  } else if (auto* holds = std::get_if<ReadReply>(&body)) {
-    coordinator.on_read_reply(turn, from, id, std::move(holds->record));
-  } else if (auto* repair = std::get_if<Repair>(&body)) {
-    const bool is_news = responder.on_repair(turn, *repair);
-    if (is_news && id.n == 0) merkle_sync.on_supplied(from, repair->record.size(), turn.now);
-  } else if (auto* forward = std::get_if<Forward>(&body)) {
-    client_api.on_forward(turn, from, id, *forward);
-  } else if (auto* answer = std::get_if<ForwardReply>(&body)) {
-    coordinator.on_forward_reply(turn, id, std::move(answer->resp));
-  } else if (!on_sync(turn, from, id, body)) {
-    on_change(turn, from, body);
+void Node::Core::on_body(Turn& turn, NodeIndex from, Message& message) {
+  const RequestId& id = message.id;
+  const auto on_write = [&](const WriteRequest& write) {
+    const bool is_news = responder.on_write(turn, from, id, write), is_hint = write.left_ms == 0;
+    if (is_news && is_hint) merkle_sync.on_supplied(Ring::kNobody, write.delta.size(), turn.now);
+  };
+  const auto on_written = [&](const WriteReply& reply) {
+    const bool is_ours = id.incarnation == replica.request_incarnation() && !reply.refused;
+    if (is_ours && !handoff.on_written(turn, id)) coordinator.on_written(turn, from, id.n);
+  };
+  const auto on_read = [&](const ReadRequest& read) {
+    if (!may_answer(read, message.epoch)) return;
+    if (hooks.delays_answer(turn, from, id, read)) return;
+    responder.on_read(turn, from, id, read);
+  };
+  const auto on_repair = [&](const Repair& repair) {
+    if (responder.on_repair(turn, repair) && id.n == 0) merkle_sync.on_supplied(from, repair.record.size(), turn.now);
+  };
+  const auto on_fetched = [&](const Fetched& page) {
+    for (Fetcher* fetcher : fetchers()) fetcher->on_fetched(turn, from, page);
+  };
+  if (hooks.takes_message(turn, from, message.body)) return;
+  if (auto* reply = std::get_if<ReadReply>(&message.body)) {
+    return coordinator.on_read_reply(turn, from, id, std::move(reply->record));
   }
-}
-
-bool Node::Core::on_sync(Turn& turn, NodeIndex from, const RequestId& id, Body& body) {
-  if (hooks.takes_message(turn, from, body)) return true;
-  const bool compares = holds<SyncGroups, SyncSlots, SyncBranches, SyncLeaves, SyncWant>(body);
-  if (compares && !merkle_sync.compares_with(from, turn.now)) return true;
-  if (auto* groups = std::get_if<SyncGroups>(&body)) {
-    merkle_sync.on_groups(turn, from, *groups);
-  } else if (auto* slots = std::get_if<SyncSlots>(&body)) {
-    merkle_sync.on_slots(turn, from, *slots);
-  } else if (auto* branches = std::get_if<SyncBranches>(&body)) {
-    merkle_sync.on_branches(turn, from, *branches);
-  } else if (auto* leaves = std::get_if<SyncLeaves>(&body)) {
-    merkle_sync.on_leaves(turn, from, *leaves);
-  } else if (auto* want = std::get_if<SyncWant>(&body)) {
-    merkle_sync.on_want(turn, from, *want);
-  } else if (auto* gossip = std::get_if<Gossip>(&body)) {
-    heartbeats.on_gossip(turn, from, *gossip);
-  } else if (auto* pull = std::get_if<SyncPull>(&body)) {
-    replica.send(turn, from, {}, recovery.page_for_old_version(from, *pull));
-  } else if (auto* ask = std::get_if<ReapAsk>(&body)) {
-    reaper.on_ask(turn, from, id, *ask);
-  } else if (auto* agree = std::get_if<ReapAgree>(&body)) {
-    reaper.on_agree(turn, from, id, *agree);
-  } else if (auto* reap = std::get_if<Reap>(&body)) {
-    reaper.on_reap(turn, *reap);
-  } else {
-    return false;
-  }
-  return true;
-}
-
-bool Node::Core::on_change(Turn& turn, NodeIndex from, Body& body) {
-  if (auto* prepare = std::get_if<Prepare>(&body)) {
-    membership.paxos.on_prepare(turn, from, *prepare);
-  } else if (auto* promise = std::get_if<Promise>(&body)) {
-    membership.paxos.on_promise(turn, from, *promise);
-  } else if (auto* accept = std::get_if<Accept>(&body)) {
-    membership.paxos.on_accept(turn, from, *accept);
-  } else if (auto* accepted = std::get_if<Accepted>(&body)) {
-    membership.paxos.on_accepted(turn, from, *accepted);
-  } else if (auto* fetch = std::get_if<Fetch>(&body)) {
-    replica.send(turn, from, {}, page_for(replica, from, *fetch));
-  } else if (auto* fetched = std::get_if<Fetched>(&body)) {
-    for (Fetcher* fetcher : fetchers()) fetcher->on_fetched(turn, from, *fetched);
-  } else if (auto* held = std::get_if<MisplacedHeld>(&body)) {
-    misplaced.on_held(turn, from, *held);
-  } else if (auto* known = std::get_if<MisplacedKnown>(&body)) {
-    misplaced.on_known(turn, from, *known);
-  } else {
-    return false;
-  }
-  return true;
+  const Overloaded handlers{on_write,
+                            on_written,
+                            on_read,
+                            on_repair,
+                            on_fetched,
+                            [](const auto&) {},
+                            [&](const Forward& m) { client_api.on_forward(turn, from, id, m); },
+                            [&](const ForwardReply& m) { coordinator.on_forward_reply(turn, id, m.resp); },
+                            [&](const Heartbeat& m) { heartbeats.on_heartbeat(turn, from, m); },
+                            [&](const Gossip& m) { heartbeats.on_gossip(turn, from, m); },
+                            [&](const Hello& m) { on_hello(turn, from, message.epoch, m); },
+                            [&](const SyncGroups& m) { merkle_sync.on_groups(turn, from, m); },
+                            [&](const SyncSlots& m) { merkle_sync.on_slots(turn, from, m); },
+                            [&](const SyncBranches& m) { merkle_sync.on_branches(turn, from, m); },
+                            [&](const SyncLeaves& m) { merkle_sync.on_leaves(turn, from, m); },
+                            [&](const SyncWant& m) { merkle_sync.on_want(turn, from, m); },
+                            [&](const ReapAsk& m) { reaper.on_ask(turn, from, id, m); },
+                            [&](const ReapAgree& m) { reaper.on_agree(turn, from, id, m); },
+                            [&](const Reap& m) { reaper.on_reap(turn, m); },
+                            [&](const Prepare& m) { membership.paxos.on_prepare(turn, from, m); },
+                            [&](const Promise& m) { membership.paxos.on_promise(turn, from, m); },
+                            [&](const Accept& m) { membership.paxos.on_accept(turn, from, m); },
+                            [&](const Accepted& m) { membership.paxos.on_accepted(turn, from, m); },
+                            [&](const Fetch& m) { replica.send(turn, from, {}, page_for(replica, from, m)); },
+                            [&](const MisplacedHeld& m) { misplaced.on_held(turn, from, m); },
+                            [&](const MisplacedKnown& m) { misplaced.on_known(turn, from, m); }};
+  std::visit(handlers, std::as_const(message.body));
 }
 
 void Node::Core::on_link(Turn& turn, const LinkChanged& link) {
@@ -407,14 +370,10 @@ void Node::Core::on_link(Turn& turn, const LinkChanged& link) {
   if (link.up) {
     heartbeats.send(turn, peer);  // the peer has missed our heartbeats while the link was down
     membership.on_link_up(turn, peer);
+    coordinator.continue_reads(turn, peer);
   } else {
     coordinator.on_link_broken(turn, peer);
   }
-}
-
-void Node::Core::on_persisted(Turn& turn, uint64_t through) {
-  if (hooks.delays_persisted(turn, through)) return;
-  replica.journal.persisted(through);
 }
 
 void Node::Core::on_disk_failure(Turn& turn, const PersistFailed& failure) {
@@ -431,6 +390,7 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
       replica.meter.measure(turn.now, turn.now - due);
       replica.watch_storage(turn);
       heartbeats.tick(turn);
+      coordinator.continue_reads(turn);
       membership.introductions.tick(turn);
       membership.tick(turn);
       hooks.tick(turn);
@@ -445,20 +405,14 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
       replica.timers.add(turn.now + options.anti_entropy_interval, timer);
       break;
     case Timer::Kind::kReconcile:
-      handoff.deliver(turn);
-      if (compares_replicas()) {
-        merkle_sync.begin_with(turn, static_cast<NodeIndex>(timer.request));
-      }
+      handoff.tick(turn);
+      if (compares_replicas()) merkle_sync.begin_with(turn, static_cast<NodeIndex>(timer.request));
       break;
     case Timer::Kind::kHandoff:
       replica.background.tick(turn.now);
-      handoff.deliver(turn);
-      handoff.readdress(turn);
+      handoff.tick(turn);
       misplaced.tick(turn);
       replica.timers.add(next_aligned_tick(turn, options.handoff_interval), timer);
-      break;
-    case Timer::Kind::kRecovery:
-      recovery.tick(turn);
       break;
     case Timer::Kind::kReap:
       reaper.tick(turn);
@@ -485,7 +439,7 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
 // Runs the actions that were waiting for a write to reach the disk. An action can queue more actions, so this loops
 // until none is due. The loop ends because each request stores only a bounded number of copies on this node.
 void Node::Core::settle(Turn& turn) {
-  recovery.settle(turn);
+  transfer.settle();
   membership.introductions.settle(turn);
   while (true) {
     hooks.before_settle(turn);
@@ -537,6 +491,32 @@ void Node::Core::prefetch(auto each_key) {
   replica.records.tree().prefetch({prefetched.data(), count});
 }
 
+void Node::Core::on_input(Turn& turn, Input& input) {
+  if (auto* request = std::get_if<ClientRequest>(&input)) {
+    client_api.on_request(turn, std::move(*request));
+    if (client_api.heard_of_newer_table()) heartbeats.ask_for_table(turn);
+  } else if (const auto* message = std::get_if<PeerMessage>(&input)) {
+    if (!message->more.empty()) {
+      prefetch([message](auto add) { message->each_packet([&](std::string_view packet) { add(key_of(packet)); }); });
+    }
+    message->each_packet([&](std::string_view packet) { on_message(turn, packet, message->arrived); });
+  } else if (const auto* persisted = std::get_if<Persisted>(&input)) {
+    if (hooks.delays_persisted(turn, persisted->through)) return;
+    replica.journal.persisted(persisted->through);
+  } else if (const auto* came = std::get_if<ClientCame>(&input)) {
+    client_api.on_came(*came, turn.now);
+  } else if (const auto* gone = std::get_if<ClientGone>(&input)) {
+    client_api.on_gone(gone->client);
+  } else if (const auto* refused = std::get_if<Refused>(&input)) {
+    replica.counters.busy += refused->requests;
+    replica.background.refused(refused->requests);
+  } else if (const auto* link = std::get_if<LinkChanged>(&input)) {
+    on_link(turn, *link);
+  } else if (const auto* failed = std::get_if<PersistFailed>(&input)) {
+    on_disk_failure(turn, *failed);
+  }
+}
+
 void Node::prefetch(std::span<const Input* const> inputs) {
   if (core_ == nullptr) return;
   core_->prefetch([inputs](auto add) {
@@ -576,39 +556,13 @@ Effects Node::step(Instant now, WallTime wall, Input&& input, Effects spent) {
     turn.cause = {};
   }
   core_->early_requests.filter(turn, input);
-  if (auto* came = std::get_if<ClientCame>(&input)) {
-    core_->client_api.on_came(*came, now);
-  } else if (auto* request = std::get_if<ClientRequest>(&input)) {
-    core_->client_api.on_request(turn, std::move(*request));
-    if (core_->client_api.heard_of_newer_table()) core_->heartbeats.ask_for_table(turn);
-  } else if (auto* gone = std::get_if<ClientGone>(&input)) {
-    core_->client_api.on_gone(gone->client);
-  } else if (auto* refused = std::get_if<Refused>(&input)) {
-    core_->replica.counters.busy += refused->requests;
-    core_->replica.background.refused(refused->requests);
-  } else if (auto* message = std::get_if<PeerMessage>(&input)) {
-    if (!message->more.empty()) {
-      core_->prefetch(
-          [message](auto add) { message->each_packet([&](std::string_view packet) { add(key_of(packet)); }); });
-    }
-    message->each_packet([&](std::string_view packet) { core_->on_message(turn, packet, message->arrived); });
-  } else if (auto* link = std::get_if<LinkChanged>(&input)) {
-    core_->on_link(turn, *link);
-  } else if (auto* persisted = std::get_if<Persisted>(&input)) {
-    core_->on_persisted(turn, persisted->through);
-  } else if (auto* failed = std::get_if<PersistFailed>(&input)) {
-    core_->on_disk_failure(turn, *failed);
-  }
+  core_->on_input(turn, input);
   core_->settle(turn);
   core_->client_api.snapshots.settle(turn);
   // Iterate by index: a reply can start pipelined requests, which may append further replies.
   for (size_t i = 0; i < turn.effects.size() && !core_->halted; ++i) {
-    if (!holds<Reply>(turn.effects[i])) continue;
-    const size_t before = turn.effects.size();
-    core_->client_api.on_answered(turn, std::get<Reply>(turn.effects[i]));
-    bool started = turn.effects.size() > before;
-    core_->hooks.force_settle(started);
-    if (started) core_->settle(turn);
+    const auto* reply = std::get_if<Reply>(&turn.effects[i]);
+    if (reply != nullptr && core_->client_api.on_answered(turn, *reply)) core_->settle(turn);
   }
   core_->set_alarm(turn);
   return std::move(turn.effects);

@@ -54,12 +54,12 @@ struct RingKind {
 
 // Batch sizes that operators cannot configure. Tests shrink them to exercise rarely run code.
 struct Limits {
-  size_t leaf_items = 64;          // a Merkle tree leaf with more items splits
-  size_t sync_branches = 1024;     // Merkle tree branches per anti-entropy message
-  size_t sync_items = 32'768;      // keys per anti-entropy message
-  size_t sync_bytes = 4u << 20;    // bytes of records sent in answer to one anti-entropy message
-  size_t page_bytes = 256u << 10;  // bytes of records per page of a fetch
-  size_t reaped_at_once = 1024;    // tombstones per round of garbage collection
+  size_t leaf_items = 64;           // a Merkle tree leaf with more items splits
+  size_t sync_branches = 1024;      // Merkle tree branches per anti-entropy message
+  size_t sync_items = 32'768;       // keys per anti-entropy message
+  size_t sync_bytes = 4u << 20;     // bytes of records sent in answer to one anti-entropy message
+  size_t batch_bytes = 256u << 10;  // bytes of records in flight to one peer (replica/window.h)
+  size_t reaped_at_once = 1024;     // tombstones per round of garbage collection
 };
 
 struct Peer {
@@ -73,10 +73,11 @@ struct Process {
   std::string listen = "127.0.0.1:7000";
   int listen_fd = -1;  // an inherited listening socket to serve as well; -1: none
   size_t max_clients = 10'000;
-  std::string storage = "memory";  // "memory", "lmdb", or the URL of a Redis
-  std::string data;                // the directory of LMDB
-  std::string config;              // path of the --config file
-  std::string change_log;          // path of the change log (change_log.h); empty: none
+  std::string storage = "lmdb";  // "memory", "lmdb", or the URL of a Redis
+  std::string data;              // the directory of LMDB
+  bool allow_unsynced = false;   // accept a Redis that answers before it has synced
+  std::string config;            // path of the --config file
+  std::string change_log;        // path of the change log (change_log.h); empty: none
 };
 
 // The cluster-wide settings that the operator gave this node explicitly. 0 or nullopt means not given.
@@ -120,8 +121,8 @@ struct Options {
   Limits limits;
   Process process;
 
-  // How long a node that starts with an empty disk lets its clients wait. Set for a node without peers: it may be the
-  // first node of a cluster that has grown since, whose members then connect within this time.
+  // How long a node whose routing table has N=1 lets its clients wait after a start, unless a member greets it sooner.
+  // Its disk may be empty or old, and its cluster may have grown. The members then connect within this time.
   Duration await_members{0};
   // How long a coordinator works on a client's request before it answers -TIMEOUT.
   Duration request_timeout = std::chrono::milliseconds(1000);
@@ -158,7 +159,8 @@ struct Options {
   size_t transfer_bytes_per_second = 32u << 20;
 
   static constexpr size_t kMaxKeyBytes = 500;         // LMDB's limit is 511 bytes, including our 2-byte slot prefix
-  static constexpr size_t kMaxValueBytes = 1u << 20;  // applies to a value, and to a whole cart, set or counter
+  static constexpr size_t kMaxValueBytes = 1u << 20;  // applies to a value, and to a whole cart or set
+  static constexpr size_t kMaxSessions = 32'768;      // whose writes with an ID one key remembers
   // From this size on, a record is worth the trouble of not copying it once for every request.
   static constexpr size_t kLargeRecordBytes = 4096;
   // A client's write may leave a plain value with at most this many siblings. Merges between replicas may exceed it.

@@ -109,7 +109,7 @@ Promise quorum_reads_row(const TestInfo& test, const Promises& promises, const s
   }
   if (!promises.strict) {
     return {"quorum-reads", Status::kExpected,
-            "stale reads are only reported: with sloppy quorums, a read quorum and a write quorum may not overlap"};
+            "with sloppy quorums, a read may be stale only if homes were down, or too few of them had the write"};
   }
   if (promises.store.has_target_file() && promises.guarantees.linearizable())
     return {"quorum-reads", Status::kPromised,

@@ -52,7 +52,7 @@ class CartReads {
   void judge_shown(const Operation& read, std::string_view tag, Missed& missed);
   void judge_shown_item(const Operation& read, std::string_view item);
   bool meets(const Operation& read, const Operation& write) const {
-    return quorums_overlap(read, write, input_.promises.replicas) || (!read.final() && !tally_.lag.behind(write, read));
+    return tally_.overlap(read, write) || (!read.final() && !tally_.lag.behind(write, read));
   }
   bool exempts(const Operation& read, const Operation& write, const Operation* removed);
   void report(const Operation& observer, const Addition& addition, const Missed& missed);
@@ -69,7 +69,7 @@ class CartReads {
   // For each tag, the last read or removal whose reply listed the tag. It is indexed by the positions stored in
   // `tags_`.
   std::vector<const Operation*> last_shown_to_;
-  OverlappingWrites overlapping_;
+  OverlappingWrites overlapping_{tally_.overlap};
   std::vector<const Addition*> by_return_;
   // The additions that the current read may be required to show. Each was acknowledged before the read began, and no
   // removal could have deleted it by that time.
@@ -99,7 +99,7 @@ void CartReads::judge(const Operation& observer) {
   std::unordered_set<std::string_view> items;
   Missed missed;
   exempted_.reset();
-  tally_.judged += overlapping_.before(observer, input_.promises.replicas);
+  tally_.judged += overlapping_.before(observer);
   if (is_read) {
     tally_.note_answered(observer);
     for (const Value& entry : observer.result().list()) {
@@ -122,7 +122,7 @@ void CartReads::judge(const Operation& observer) {
       ++tally_.excused;
       continue;
     }
-    const bool judged = (promised_ && quorums_overlap(observer, add, input_.promises.replicas)) ||
+    const bool judged = (promised_ && tally_.overlap(observer, add)) ||
                         (is_read && must_show == nullptr && !exempts(observer, add, nullptr));
     missed.add(add, judged);
     if (missed.must_show == &add) must_show = addition;
@@ -140,7 +140,7 @@ void CartReads::judge(const Operation& observer) {
 bool CartReads::exempts(const Operation& read, const Operation& write, const Operation* removed) {
   if (read.final()) return true;
   std::optional<Cause> cause;
-  if (!quorums_overlap(read, write, input_.promises.replicas)) cause = tally_.lag.behind(write, read);
+  if (!tally_.overlap(read, write)) cause = tally_.lag.behind(write, read);
   if (!cause || cause->kind == Cause::kBusyMachine) {
     const auto merged =
         removed != nullptr ? merges_.why_returned(*removed, write, read) : merges_.why_lost(write, read);
@@ -162,7 +162,7 @@ void CartReads::report(const Operation& observer, const Addition& addition, cons
                  Text("{}{A} returned before {B} began, and no removal that could have undone {A} had begun when {B} "
                       "returned.\nSo {B} had to see {A}, because {}.\nYet {B} does not show {A}'s addition{}.{}",
                       observer.is(Op::kRead) ? "" : "A removal first reads what is there.\n",
-                      why_read_must_see(observer, add, input_), more, merges_.no_cause_of_loss()));
+                      why_read_must_see(observer, add, tally_), more, merges_.no_cause_of_loss()));
   });
 }
 
@@ -180,13 +180,13 @@ void CartReads::judge_shown(const Operation& read, std::string_view tag, Missed&
   const Operation& removal = *addition->removed_by;
   if (removal.returned >= read.invoked || input_.lost_disks.excuse(removal, read.end())) return;
   missed.add(removal, false);
-  const bool judged = removals_promised_ && quorums_overlap(read, removal, input_.promises.replicas);
+  const bool judged = removals_promised_ && tally_.overlap(read, removal);
   if (!judged && exempts(read, removal, addition->operation)) return;
   tally_.findings.add([&] {
     return prove(Anomaly::kStaleRead, {addition->operation, &removal, &read},
                  Text("{B} removed {A}'s addition (tag {}), and returned before {C} began.\nSo {C} had to see the "
                       "removal, because {}.\nYet {C} still shows the tag {}.{}",
-                      tag, why_read_must_see(read, removal, input_), tag, merges_.no_cause_of_return()));
+                      tag, why_read_must_see(read, removal, tally_), tag, merges_.no_cause_of_return()));
   });
 }
 
@@ -203,7 +203,7 @@ void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
     return prove(
         Anomaly::kStaleRead, {sure->last_write, &removal, &read, sure->checkpoint},
         Text("{}\n{B} returned before {C} began, so {C} had to see the removal, because {}.\nYet {C} shows {}.{}",
-             sure->why(item), why_read_must_see(read, removal, input_), item, merges_.no_cause_of_return()));
+             sure->why(item), why_read_must_see(read, removal, tally_), item, merges_.no_cause_of_return()));
   });
 }
 

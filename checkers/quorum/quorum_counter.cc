@@ -67,7 +67,7 @@ class CounterReads {
   void judge(const Operation& read);
   void judge_traced(const Operation& read);
   bool must_see(const Operation& read, const Operation& add) const {
-    return quorums_overlap(read, add, input_.promises.replicas) || (!read.final() && !tally_.lag.behind(add, read));
+    return tally_.overlap(read, add) || (!read.final() && !tally_.lag.behind(add, read));
   }
   int64_t required(const Operation& read, const Acknowledged& adds);
   const Operation* note_staleness(const Operation& read, const Acknowledged& adds, int64_t seen);
@@ -75,7 +75,7 @@ class CounterReads {
   const CheckerInput& input_;
   const CounterHistory& counter_;
   QuorumTally& tally_;
-  OverlappingWrites overlapping_;
+  OverlappingWrites overlapping_{tally_.overlap};
   Acknowledged ups_, downs_;
   const std::optional<TraceableCounter> traceable_ =
       input_.history.test.workload.empty() ? std::nullopt : TraceableCounter::of(counter_);
@@ -132,13 +132,13 @@ void CounterReads::judge_traced(const Operation& read) {
         Anomaly::kStaleRead, {missed.must_show, &read},
         Text("{A} returned before {B} began.\n{B} had to include {A}, because {}.\nEach update of this counter "
              "is another power of 4, so the value shows which were applied.\nYet {} lacks {A}.",
-             why_read_must_see(read, *missed.must_show, input_), read.result().integer()));
+             why_read_must_see(read, *missed.must_show, tally_), read.result().integer()));
   });
 }
 
 void CounterReads::judge(const Operation& read) {
   tally_.note_answered(read);
-  tally_.judged += overlapping_.before(read, input_.promises.replicas);
+  tally_.judged += overlapping_.before(read);
   const int64_t value = read.result().integer();
   const Bounds attempted = counter_.attempted(read);
   if (value < attempted.low || value > attempted.high) return;  // not stale; the checker `counter` reports this case
@@ -178,7 +178,7 @@ void CounterReads::judge(const Operation& read) {
                       how_many == 1 ? letter(0)
                                     : fmt::format("all {} acknowledged by then ({:+d} in total)",
                                                   count(how_many, misses_ups ? "increment" : "decrement"), must),
-                      why_read_must_see(read, *last, input_),
+                      why_read_must_see(read, *last, tally_),
                       fmt::format(fmt::runtime(other == 0 ? "No update can have {0} the counter"
                                                           : "Other updates can have {0} the counter by at most {1}"),
                                   misses_ups ? "lowered" : "raised", std::abs(other)),

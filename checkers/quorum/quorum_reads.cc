@@ -44,22 +44,10 @@ void QuorumTally::note_stale(const Operation& read, const Missed& missed) {
   note_stale(read, missed.versions, read.start() - missed.oldest->end());
 }
 
-void OverlappingWrites::add(const Operation& write) {
-  if (!write.strict) return;
-  const auto [found, fresh] = first_return_by_w_.emplace(write.w, write.returned);
-  if (!fresh) found->second = std::min(found->second, write.returned);
-}
-
-bool OverlappingWrites::before(const Operation& read, int replicas) const {
-  if (!read.strict) return false;
-  for (auto w = first_return_by_w_.upper_bound(replicas - read.r); w != first_return_by_w_.end(); ++w) {
-    if (w->second < read.invoked) return true;
-  }
-  return false;
-}
-
-std::string why_read_must_see(const Operation& read, const Operation& write, const CheckerInput& input) {
+std::string why_read_must_see(const Operation& read, const Operation& write, const QuorumTally& tally) {
+  const CheckerInput& input = tally.lag.input();
   const Promises& promises = input.promises;
+  if (std::optional<std::string> why = tally.overlap.why_sloppy(read, write)) return std::move(*why);
   if (!quorums_overlap(read, write, promises.replicas)) {
     if (!promises.store.states_guarantees) return "the store has only one node, so no replica can lag";
     return fmt::format("no fault was active, and the target file allows reads to lag by only {} (settle_seconds)",
@@ -110,11 +98,10 @@ Result check_quorum_reads(const CheckerInput& input) {
                                                       : " missed a write that had to be visible");
     if (wrong < tally.stale) result.summary += " (other reads were stale too, but were allowed to be)";
   } else if (tally.stale > 0) {  // `stale` does not count final reads
-    result.summary += fmt::format(", {} of {} stale ({})", tally.stale,
-                                  tally.judged == 0 || tally.judged == tally.reads
-                                      ? "them"
-                                      : fmt::format("the {} during the workload", tally.reads),
-                                  percent(tally.stale, tally.reads));
+    result.summary +=
+        fmt::format(", {} of {} stale ({})", tally.stale,
+                    tally.judged == 0 || tally.judged == tally.reads ? "them" : std::to_string(tally.reads),
+                    percent(tally.stale, tally.reads));
   } else if (tally.judged + tally.reads > 0) {
     if (tally.judged > 0 || result.verdict == Verdict::kReported) result.summary += ", none stale";
   } else if (result.verdict == Verdict::kReported) {

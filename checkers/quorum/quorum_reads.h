@@ -3,12 +3,12 @@
 // missed write, or if no replica can have been behind.
 #pragma once
 
-#include <map>
 #include <vector>
 
 #include "checkers/common/lag.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
+#include "checkers/quorum/overlap.h"
 
 namespace checkers {
 
@@ -22,9 +22,10 @@ struct Missed {
 };
 
 struct QuorumTally {
-  explicit QuorumTally(const CheckerInput& input) : lag(input) {}
+  explicit QuorumTally(const CheckerInput& input) : lag(input), overlap(input) {}
 
   const Lag lag;
+  const Overlap overlap;
   int64_t reads = 0;        // answered reads, not counting final reads
   int64_t judged = 0;       // reads that had to see an earlier write, because their quorums overlap
   int64_t stale = 0;        // all stale reads, whether or not they are violations
@@ -55,19 +56,8 @@ struct QuorumTally {
   Share later_;
 };
 
-// Tells whether a quorum overlap requires a read to see any write of one key. before(read) is true if some
-// strict-quorum write was acknowledged before `read` began, and the two quorums must overlap (R+W > N).
-class OverlappingWrites {
- public:
-  void add(const Operation& write);  // `write` must be acknowledged
-  bool before(const Operation& read, int replicas) const;
-
- private:
-  std::map<int, int64_t> first_return_by_w_;
-};
-
 // Returns why the read had to see the write, such as `both used strict quorums and R+W = 2+2 exceeds N = 3`.
-std::string why_read_must_see(const Operation& read, const Operation& write, const CheckerInput& input);
+std::string why_read_must_see(const Operation& read, const Operation& write, const QuorumTally& tally);
 
 void judge_register_reads(const CheckerInput& input, QuorumTally& tally);
 void judge_counter_reads(const CheckerInput& input, QuorumTally& tally);

@@ -130,7 +130,7 @@ class RegisterReads {
     const auto may_win = [&](size_t shown) {
       return why_clocks_may_prefer(tally_.lag, *history_.writes()[shown].operation, write).has_value();
     };
-    return is_promised() && quorums_overlap(*read.operation, write, input_.promises.replicas) &&
+    return is_promised() && tally_.overlap(*read.operation, write) &&
            !(input_.promises.by_clock && std::ranges::any_of(read.siblings, may_win)) && !why_deleted(read, write);
   }
   std::optional<Cause> why_deleted(const RegisterRead& read, const Operation& write) const {
@@ -140,7 +140,7 @@ class RegisterReads {
   const CheckerInput& input_;
   const RegisterHistory& history_;
   QuorumTally& tally_;
-  OverlappingWrites overlapping_;
+  OverlappingWrites overlapping_{tally_.overlap};
   std::map<const Operation*, int64_t> shown_at_;  // of a single node's unanswered writes: when a read showed each
 };
 
@@ -148,7 +148,7 @@ class RegisterReads {
 bool RegisterReads::begin(const RegisterRead& read) {
   if (read.siblings.empty() && !read.unknown.empty()) return false;
   tally_.note_answered(*read.operation);
-  tally_.judged += overlapping_.before(*read.operation, input_.promises.replicas);
+  tally_.judged += overlapping_.before(*read.operation);
   return true;
 }
 
@@ -241,7 +241,7 @@ void RegisterReads::report(const RegisterRead& read, Missed missed) {
     return prove(Anomaly::kStaleRead, {&a, &b},
                  Text("{A} returned before {B} began.\n{B} had to show {A}'s value or a later one that superseded it, "
                       "because {}.\n{}.",
-                      why_read_must_see(b, a, input_), yet),
+                      why_read_must_see(b, a, tally_), yet),
                  {.also = operations});
   });
 }

@@ -103,7 +103,7 @@ Result check_holders(const CheckerInput& input) {
   const std::string writes = count(judged, "acknowledged write");
   result.summary = findings.count() > 0
                        ? fmt::format("{} of {} did not reach W of the key's replicas", findings.count(), writes)
-                   : judged > 0 ? fmt::format("every acknowledged write reached its write quorum ({} checked)", judged)
+                   : judged > 0 ? writes + " reached a write quorum"
                                 : "no reply named the nodes that store a write";
   findings.move_into(result);
   return result;

@@ -16,8 +16,6 @@ std::string why_not_simulated(nemesis::FaultEvent::Action action) {
       return "only real nodes and the stores of target files can be sent SIGTERM";
     case Id::kUpgrade:
       return "simulated nodes do not run as separate programs";
-    case Id::kNarrowLinks:
-    case Id::kWideLinks:
     case Id::kResetConnections:
     case Id::kFlipBit:
     case Id::kTruncateFile:

@@ -45,7 +45,7 @@ Fetched page_for(const Replica& replica, NodeIndex asker, const Fetch& fetch) {
 
 bool Fetcher::is_busy(Instant now) const {
   return std::ranges::any_of(
-      sources, [&](const auto& each) { return !each.second.finished() && replica_.can_store(each.first, now); });
+      sources, [&](const auto& each) { return each.second.has_more() && replica_.can_store(each.first, now); });
 }
 
 // A source keeps its turn until it has sent everything, or an answer is overdue. The turn then goes to a source that
@@ -65,14 +65,21 @@ void Fetcher::pump(Turn& turn) {
   }
 }
 
-// A repeated request keeps its number, so that an answer counts however late it is.
+// A repeated request keeps its number, so that an answer counts however late it is. It is only a probe, and asks for no
+// records: the page may still be on its way over a slow link. If the page was lost, the empty answer ends the wait.
 void Fetcher::ask(Turn& turn, NodeIndex node, Source& source) {
   const Options& options = replica_.options();
-  if (source.question == 0) source.question = replica_.new_request().n;
+  const bool is_probe = source.question != 0;
+  if (!is_probe) {
+    source.question = replica_.new_request().n;
+    source.window.on_sent(turn.now);
+  }
   source.asked = turn.now;
-  const size_t page = std::min(options.transfer_bytes_per_second / kPagesPerSecond + 1, options.limits.page_bytes);
-  Fetch fetch{source.question, node == sender_ ? page : 0, source.next, {}, source.hints};
-  const size_t count = std::min({source.slots.size() - source.fetched, source.slots_at_once, kSlotsPerPage});
+  const size_t page =
+      std::min(options.transfer_bytes_per_second / kPagesPerSecond + 1, source.window.bytes(options.limits));
+  Fetch fetch{source.question, node == sender_ && !is_probe ? page : 0, source.next, {}, source.hints};
+  const size_t count =
+      std::min({source.slots.size() - source.fetched, source.slots_at_once, is_probe ? 1 : kSlotsPerPage});
   for (const Slot slot : std::span(source.slots).subspan(source.fetched, count)) {
     fetch.slots.emplace_back(slot, replica_.records.tree().digest(slot));
   }
@@ -83,17 +90,18 @@ void Fetcher::ask(Turn& turn, NodeIndex node, Source& source) {
 void Fetcher::on_fetched(Turn& turn, NodeIndex from, const Fetched& page) {
   const auto found = sources.find(from);
   if (found == sources.end() || found->second.question != page.number || found->second.storing) return;
-  if (page.recovering && cause_ != Cause::Kind::kRefill) return;
+  if (page.recovering && replica_.guard.complete) return;
   Source& source = found->second;
   source.storing = true;
   source.complete = source.complete && !page.recovering;
-  turn.cause.kind = cause_;
+  turn.cause.kind = replica_.guard.complete ? cause_ : Cause::Kind::kRefill;
   uint64_t on_disk = 0;
   size_t bytes = 0;
   for (const auto& [key, record] : page.records) {
     bytes += key.size() + record.size();
     if (key.size() > 2) on_disk = std::max(on_disk, replica_.merge(turn, key, record).value_or(0));
   }
+  source.window.on_answered(turn.now, bytes >= source.window.bytes(replica_.options().limits));
   replica_.counters.fetched += page.records.size();
   // The digests of slots that do not fit into the next page would be sent in vain.
   source.slots_at_once = page.records.empty() ? SIZE_MAX : 2 * page.slots + kMinSlotsAtOnce;
@@ -106,9 +114,7 @@ void Fetcher::on_kept(Turn& turn, const PageKept& page) {
   const auto found = sources.find(page.source);
   if (found == sources.end() || found->second.question != page.number) return;
   Source& source = found->second;
-  for (uint64_t i = 0; i < page.slots && !source.finished(); ++i, ++source.fetched) {
-    if (on_slot) on_slot(source.slots[source.fetched]);
-  }
+  source.fetched += std::min<size_t>(page.slots, source.slots.size() - source.fetched);
   source.next = page.next;
   source.question = 0;
   source.storing = false;

@@ -1,5 +1,5 @@
-// Copies whole slots from other nodes, page by page. A new owner does that (reconfiguration/transfer.h), and so do a
-// node that has lost its disk (recovery.h), and one that is asked for a snapshot (commands/snapshot.h).
+// Copies whole slots from other nodes, page by page: for reconfiguration/transfer.h, and before a snapshot
+// (commands/snapshot.h). Each source has one page in flight (replica/window.h).
 //
 //   A → B  FETCH     the next slots, each with the digest of A's own copy, and a limit in bytes
 //   B → A  FETCHED   the records of the slots that differ, and where to resume
@@ -9,12 +9,12 @@
 // has most of what they hold.
 #pragma once
 
-#include <functional>
 #include <map>
 #include <string>
 #include <vector>
 
 #include "node/replica/replica.h"
+#include "node/replica/window.h"
 
 namespace node {
 
@@ -33,11 +33,13 @@ class Fetcher {
     bool storing = false;     // its answer is on the way to the disk
     size_t slots_at_once = SIZE_MAX;
     bool hints = false;  // fetch its hints in place of its records. They all count as one slot
+    Window window = {};
 
     bool finished() const { return fetched == slots.size(); }
+    bool has_more() const { return !finished() || !complete; }
   };
 
-  // `cause` goes into the change log. Only for Cause::Kind::kRefill do pages of recovering nodes count.
+  // `cause` goes into the change log. Pages of recovering nodes count only while this node recovers too.
   Fetcher(Replica& replica, Cause::Kind cause) : replica_(replica), cause_(cause) {}
 
   // Sends the requests that are due, and repeats the unanswered ones. Must be called every few milliseconds.
@@ -49,7 +51,6 @@ class Fetcher {
   bool is_busy(Instant now) const;
 
   std::map<NodeIndex, Source> sources;
-  std::function<void(Slot)> on_slot;  // called when a slot has been fetched from one more source; may be empty
 
  private:
   void ask(Turn& turn, NodeIndex node, Source& source);

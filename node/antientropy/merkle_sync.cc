@@ -132,7 +132,7 @@ void MerkleSync::begin(Turn& turn) {
   for (size_t step = 1; step <= nodes; ++step) {
     auto peer = static_cast<NodeIndex>((last_ + step) % nodes);
     if (peer == replica_.self() || shared(peer).empty() || !replica_.up(peer, turn.now)) continue;
-    if (!compares_with(peer, turn.now)) continue;
+    if (!compares_with(peer, turn.now) || handoff_.is_busy(peer)) continue;
     last_ = peer;
     begin_round(turn, peer, false);
     return;
@@ -143,6 +143,7 @@ void MerkleSync::begin_with(Turn& turn, NodeIndex peer) {
   if (shared(peer).empty()) return;
   const bool goes_on = follow_up_due_[peer];
   follow_up_due_[peer] = false;
+  if (handoff_.is_busy(peer) && replica_.up(peer, turn.now)) return schedule_follow_up(turn, peer);
   if (compares_with(peer, turn.now)) begin_round(turn, peer, !goes_on);
 }
 
@@ -159,6 +160,7 @@ void MerkleSync::begin_round(Turn& turn, NodeIndex peer, bool all) {
 }
 
 void MerkleSync::on_groups(Turn& turn, NodeIndex from, const SyncGroups& message) {
+  if (handoff_.is_busy(from)) return;
   std::vector<uint64_t> ours = group_digests(from, message.all, turn.now);
   if (message.digests.size() == 1) {
     const bool same = message.digests.front() == digest_of_all(ours);
@@ -184,7 +186,10 @@ void MerkleSync::on_groups(Turn& turn, NodeIndex from, const SyncGroups& message
       keys += replica_.records.tree().count({*slot, 0, 0});
     }
   }
-  if (!answer.digests.empty()) replica_.send(turn, from, {}, std::move(answer));
+  if (!answer.digests.empty()) {
+    replica_.send(turn, from, {}, std::move(answer));
+    handoff_.flush(turn, from);
+  }
   compare(turn, from, message.busy);
 }
 
@@ -211,18 +216,15 @@ void MerkleSync::look_into(const Region& region, Answer& answer) const {
     answer.branches.branches.push_back(branch);
     return;
   }
-  SyncLeaves::Leaf leaf{region, {}};
-  tree.each(region, [&](const Tree::Item& item) {
-    leaf.items.emplace_back(item.hash, item.digest);
-    return true;
-  });
-  answer.items += 1 + leaf.items.size();
-  answer.leaves.leaves.push_back(std::move(leaf));
+  answer.leaves.leaves.push_back({region, tree.digests_of_keys(region)});
+  answer.items += 1 + answer.leaves.leaves.back().items.size();
 }
 
 void MerkleSync::send(Turn& turn, NodeIndex to, Answer answer) {
+  if (answer.branches.branches.empty() && answer.leaves.leaves.empty()) return;
   if (!answer.branches.branches.empty()) replica_.send(turn, to, {}, std::move(answer.branches));
   if (!answer.leaves.leaves.empty()) replica_.send(turn, to, {}, std::move(answer.leaves));
+  handoff_.flush(turn, to);
   if (answer.cut_short) schedule_follow_up(turn, to);
 }
 
@@ -271,20 +273,18 @@ void MerkleSync::on_leaves(Turn& turn, NodeIndex from, const SyncLeaves& message
   SyncWant want;
   size_t sent = 0;
   for (const SyncLeaves::Leaf& leaf : message.leaves) {
-    std::vector<std::pair<uint64_t, uint64_t>> theirs = leaf.items;
-    std::sort(theirs.begin(), theirs.end());
-    std::vector<std::pair<uint64_t, uint64_t>> ours;
     replica_.records.tree().each(leaf.region, [&](const Tree::Item& item) {
-      ours.emplace_back(item.hash, item.digest);
-      if (!std::binary_search(theirs.begin(), theirs.end(), ours.back())) send_record(turn, from, item, sent);
+      if (!std::ranges::binary_search(leaf.items, std::pair(item.hash, item.digest)))
+        send_record(turn, from, item, sent);
       return true;
     });
-    std::sort(ours.begin(), ours.end());
-    for (const auto& their : theirs) {
+    const auto ours = replica_.records.tree().digests_of_keys(leaf.region);
+    for (const auto& their : leaf.items) {
       if (!std::binary_search(ours.begin(), ours.end(), their)) want.hashes.emplace_back(leaf.region.slot, their.first);
     }
   }
   if (!want.hashes.empty()) replica_.send(turn, from, {}, std::move(want));
+  handoff_.flush(turn, from);
   if (sent >= limits_.sync_bytes) schedule_follow_up(turn, from);
 }
 
@@ -296,18 +296,14 @@ void MerkleSync::on_want(Turn& turn, NodeIndex from, const SyncWant& message) {
       return true;
     });
   }
+  handoff_.flush(turn, from);
   if (sent >= limits_.sync_bytes) schedule_follow_up(turn, from);
 }
 
 void MerkleSync::send_record(Turn& turn, NodeIndex to, const Tree::Item& item, size_t& sent) {
-  if (turn.now < supply_.until) return;
-  if (sent >= limits_.sync_bytes || !replica_.background.may(turn.now, item.key.size() + item.bytes.size())) {
-    sent = limits_.sync_bytes;
-    return;
-  }
+  if (turn.now < supply_.until || sent >= limits_.sync_bytes) return;
   sent += item.bytes.size();
-  ++replica_.counters.synced;
-  replica_.send(turn, to, {}, Repair{key_of_storage_key(item.key), std::string(item.bytes)});
+  handoff_.queue(to, item.key);
 }
 
 }  // namespace node

@@ -17,18 +17,21 @@
 //
 // A node that is far behind would get each record from every peer, and as a hint too. So while much data arrives from
 // one peer, the node compares with no other, and sends that peer nothing back. While hints pour in, it compares with
-// nobody.
+// nobody. Records are sent in the batches of handoff/handoff.h, and no round begins before the previous has arrived.
 #pragma once
 
 #include <vector>
 
-#include "node/replica/replica.h"
+#include "node/handoff/handoff.h"
 
 namespace node {
 
 class MerkleSync {
  public:
-  explicit MerkleSync(Replica& replica) : replica_(replica), limits_(replica.options().limits) { begin_epoch(); }
+  MerkleSync(Replica& replica, Handoff& handoff)
+      : replica_(replica), handoff_(handoff), limits_(replica.options().limits) {
+    begin_epoch();
+  }
   void begin_epoch();  // called when the routing table has changed
 
   // Begins an exchange with the next peer that is up. Called every anti_entropy_interval.
@@ -49,11 +52,9 @@ class MerkleSync {
   void on_leaves(Turn& turn, NodeIndex from, const SyncLeaves& message);
   void on_want(Turn& turn, NodeIndex from, const SyncWant& message);
 
-  // Returns the slots that both this node and `peer` replicate, sorted.
-  const std::vector<Slot>& shared(NodeIndex peer) const;
-
  private:
   struct Answer;
+  const std::vector<Slot>& shared(NodeIndex peer) const;  // the slots that both replicate, sorted
   void begin_round(Turn& turn, NodeIndex peer, bool all);
   bool compared(Slot slot) const;
   bool shares(NodeIndex peer, Slot slot) const;
@@ -65,12 +66,12 @@ class MerkleSync {
   void look_into(const Region& region, Answer& answer) const;
   void send(Turn& turn, NodeIndex to, Answer answer);
   void schedule_follow_up(Turn& turn, NodeIndex peer);
-  // Sends a record, and adds its size to `sent`, the bytes sent so far in answer to the current message. Does nothing
-  // once `sent` has reached Limits::sync_bytes. If the bandwidth for background work is used up, raises `sent` to that
-  // limit, so that no more records follow.
+  // Queues a record, unless those that answer the current message have reached Limits::sync_bytes. `sent` is their
+  // size.
   void send_record(Turn& turn, NodeIndex to, const Tree::Item& item, size_t& sent);
 
   Replica& replica_;
+  Handoff& handoff_;
   // Bounds the size of one exchange. Differences that do not fit are found again in the next round.
   const Limits& limits_;
   NodeIndex last_ = 0;

@@ -6,27 +6,34 @@
 
 namespace node {
 
-namespace {
-
-constexpr unsigned kTicks = 16;  // a scan of all slots takes this many calls of tick()
-
-}  // namespace
-
 bool is_tombstone(std::string_view bytes) {
-  // A quick test before decoding: an encoded tombstone ends in three zero bytes. An encoded set can end that way too,
-  // so a record that passes the test is decoded to make sure.
-  if (bytes.size() < 4 || bytes.compare(bytes.size() - 3, 3, std::string(3, '\0')) != 0) return false;
+  // A quick test before decoding: an encoded tombstone ends in three zero bytes. An encoded set can end that way too.
+  if (!bytes.ends_with(std::string_view("\0\0\0", 3))) return false;
   Record record;
   return Record::decode(bytes, record) && record.siblings.empty() && record.tallies.empty() && record.linear.empty();
 }
 
 void Reaper::tick(Turn& turn) {
+  constexpr size_t kMaxRipe = 65'536;
   if (replica_.hooks.takes_over_reaping()) return;
-  if (!round_.tombstones.empty() && turn.now >= round_.ends) round_ = Round{};
-  unsigned slots = kSlots / kTicks;
-  replica_.hooks.scan_all_slots(slots);
-  look(turn.now, next_slot_, next_slot_ + slots);
+  if (turn.now >= round_.ends) round_ = Round{};
+  unsigned slots = kSlots / 16;
+  bool all_up = everybody_is_up(turn.now);
+  Duration min_age = replica_.options().reap_after;
+  replica_.hooks.reap_early(slots, all_up, min_age);
+  const Tree& tree = replica_.records.tree();
+  for (unsigned i = tree.next_filled(next_slot_); i < next_slot_ + slots; i = tree.next_filled(i + 1)) {
+    const auto slot = static_cast<Slot>(i);
+    if (first_home(slot) && scans_[slot].digest != tree.digest(slot)) scan(slot, turn.now, Instant::min());
+  }
   next_slot_ = (next_slot_ + slots) % kSlots;
+  if (!all_up) return ripe_.clear();
+  if (ripe_.empty() && round_.tombstones.empty()) {
+    const Instant due = turn.now - min_age;
+    for (const auto& [slot, latest] : scans_) {
+      if (latest.oldest <= due && ripe_.size() < kMaxRipe && first_home(slot)) scan(slot, turn.now, due);
+    }
+  }
   begin_round(turn);
 }
 
@@ -36,62 +43,45 @@ bool Reaper::first_home(Slot slot) const {
          placement.preference_list[0] == replica_.self();
 }
 
-void Reaper::look(Instant now, unsigned first, unsigned end) {
+void Reaper::scan(Slot slot, Instant now, Instant due) {
   const Tree& tree = replica_.records.tree();
-  const auto slot_of_seen = [](const auto& seen) { return slot_of_storage_key(seen->first); };
-  for (auto old = seen_.lower_bound(storage_key(static_cast<Slot>(first), ""));
-       old != seen_.end() && slot_of_seen(old) < end;) {
-    const auto item = tree.find(old->first);
-    const bool still = first_home(slot_of_seen(old)) && item && item->digest == old->second.digest;
-    old = still ? std::next(old) : seen_.erase(old);
-  }
-  for (unsigned i = tree.next_filled(first); i < end; i = tree.next_filled(i + 1)) {
-    const auto slot = static_cast<Slot>(i);
-    if (!first_home(slot)) continue;
-    tree.each({slot, 0, 0}, [&](const Tree::Item& item) {
-      if (is_tombstone(item.bytes)) seen_.emplace(item.key, Seen{item.digest, now});
-      return true;
-    });
-  }
+  Scan& latest = scans_[slot];
+  const auto before = std::exchange(latest, {tree.digest(slot), {}}).found;
+  tree.each({slot, 0, 0}, [&](const Tree::Item& item) {
+    if (!is_tombstone(item.bytes)) return true;
+    const auto known = std::ranges::lower_bound(before, std::pair(item.digest, Instant::min()));
+    const Instant since = known != before.end() && known->first == item.digest ? known->second : now;
+    latest.found.emplace_back(item.digest, since);
+    latest.oldest = std::min(latest.oldest, since);
+    if (since <= due) ripe_.emplace_back(item.key, item.digest);
+    return true;
+  });
+  std::ranges::sort(latest.found);
 }
 
 void Reaper::begin_round(Turn& turn) {
-  if (seen_.empty() || !round_.tombstones.empty()) return;
-  bool all_up = everybody_is_up(turn.now);
-  Duration min_age = replica_.options().reap_after;
-  std::vector<NodeIndex> voters = other_members();
-  replica_.hooks.reap_early(all_up, min_age, voters);
-  if (!all_up) return;
-  ReapAsk ask;
-  for (auto each = seen_.lower_bound(std::exchange(rest_, "")); each != seen_.end(); ++each) {
-    const auto& [key, seen] = *each;
-    const bool young = turn.now - seen.since < min_age;
-    if (young || !agrees(key, seen.digest)) continue;
-    if (ask.tombstones.size() == replica_.options().limits.reaped_at_once) {
-      rest_ = key;
-      break;
-    }
-    ask.tombstones.emplace_back(key, seen.digest);
+  if (!round_.tombstones.empty() || replica_.table().in_transition()) return;
+  for (; !ripe_.empty() && round_.tombstones.size() < replica_.options().limits.reaped_at_once; ripe_.pop_back()) {
+    if (agrees(ripe_.back().first, ripe_.back().second)) round_.tombstones.push_back(std::move(ripe_.back()));
   }
-  if (ask.tombstones.empty()) return;
+  if (round_.tombstones.empty()) return;
   note(turn);
   round_.id = replica_.new_request();
   round_.ends = turn.now + replica_.options().request_timeout;
-  round_.tombstones.insert(ask.tombstones.begin(), ask.tombstones.end());
-  for (const NodeIndex node : voters) {
-    round_.missing.insert(node);
-    replica_.send(turn, node, round_.id, ask);
-  }
-  if (round_.missing.empty()) finish_round(turn);
+  std::vector<NodeIndex> voters = replica_.others();
+  replica_.hooks.ask_nobody(voters);
+  round_.missing = {voters.begin(), voters.end()};
+  replica_.send(turn, voters, round_.id, ReapAsk{round_.tombstones});
+  if (voters.empty()) finish_round(turn);
 }
 
 // Advances Replica::forgotten_ms, the time before which tombstones may no longer exist. Call this before erasing
 // tombstones. The new value includes a margin, which allows for clock skew and avoids a disk write on every call.
 void Reaper::note(Turn& turn) {
-  const auto after = std::chrono::duration_cast<WallTime>(replica_.options().reap_after);
-  const auto made = std::max<int64_t>((turn.wall - after + after / 16).count(), 0);
+  const auto after = std::chrono::duration_cast<std::chrono::milliseconds>(replica_.options().reap_after).count();
+  const int64_t made = std::max<int64_t>(turn.wall_ms() - after + after / 16, 0);
   if (static_cast<uint64_t>(made) <= replica_.forgotten_ms) return;
-  replica_.forget_until(turn, static_cast<uint64_t>(made + (after / 16).count()));
+  replica_.forget_until(turn, static_cast<uint64_t>(made + after / 16));
 }
 
 void Reaper::on_ask(Turn& turn, NodeIndex from, const RequestId& id, const ReapAsk& message) {
@@ -105,12 +95,8 @@ void Reaper::on_ask(Turn& turn, NodeIndex from, const RequestId& id, const ReapA
 
 void Reaper::on_agree(Turn& turn, NodeIndex from, const RequestId& id, const ReapAgree& message) {
   if (!(id == round_.id) || round_.missing.erase(from) == 0) return;
-  std::map<std::string, uint64_t> both;
-  for (const auto& tomb : message.tombstones) {
-    const auto ours = round_.tombstones.find(tomb.first);
-    if (ours != round_.tombstones.end() && ours->second == tomb.second) both.insert(tomb);
-  }
-  round_.tombstones = std::move(both);
+  const std::set agreed(message.tombstones.begin(), message.tombstones.end());
+  std::erase_if(round_.tombstones, [&](const auto& tombstone) { return !agreed.contains(tombstone); });
   if (round_.missing.empty()) finish_round(turn);
 }
 
@@ -130,7 +116,7 @@ void Reaper::finish_round(Turn& turn) {
   }
   round_ = Round{};
   // Rounds follow each other at once while there is more to erase, or one client could delete faster.
-  if (!rest_.empty()) replica_.timers.add(turn.now + std::chrono::milliseconds(1), {Timer::Kind::kReapMore});
+  if (!ripe_.empty()) replica_.timers.add(turn.now + std::chrono::milliseconds(1), {Timer::Kind::kReapMore});
 }
 
 void Reaper::on_reap(Turn& turn, const Reap& message) {
@@ -147,20 +133,9 @@ bool Reaper::agrees(const std::string& key, uint64_t digest) const {
   return replica_.records.latest(key).empty();
 }
 
-std::vector<NodeIndex> Reaper::other_members() const {
-  std::vector<NodeIndex> nodes;
-  for (const Member& member : replica_.table().members) {
-    const NodeIndex node = replica_.nodes().index(member.name);
-    if (member.state != Member::State::kLeft && node != replica_.self()) nodes.push_back(node);
-  }
-  return nodes;
-}
-
 bool Reaper::everybody_is_up(Instant now) const {
-  const auto& members = replica_.table().members;
-  return !replica_.table().in_transition() && std::all_of(members.begin(), members.end(), [&](const Member& member) {
-    return member.state == Member::State::kLeft || replica_.up(replica_.nodes().index(member.name), now);
-  });
+  return !replica_.table().in_transition() &&
+         std::ranges::all_of(replica_.others(), [&](NodeIndex node) { return replica_.up(node, now); });
 }
 
 }  // namespace node

@@ -19,6 +19,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "node/replica/replica.h"
 
@@ -30,7 +31,7 @@ class Reaper {
  public:
   explicit Reaper(Replica& replica) : replica_(replica) {}
 
-  void tick(Turn& turn);  // scans some slots for tombstones, and abandons a vote on erasing them that has timed out
+  void tick(Turn& turn);         // scans some slots for tombstones, and abandons a vote that has timed out
   void begin_round(Turn& turn);  // unless one is running, or there is nothing to erase
   void on_ask(Turn& turn, NodeIndex from, const RequestId& id, const ReapAsk& message);
   void on_agree(Turn& turn, NodeIndex from, const RequestId& id, const ReapAgree& message);
@@ -39,30 +40,31 @@ class Reaper {
   static constexpr Duration kInterval = std::chrono::milliseconds(500);
 
  private:
-  struct Seen {
-    uint64_t digest = 0;
-    Instant since{0};
+  // The latest scan of a slot. A slot is scanned again only if it has changed, or has a tombstone that is old enough.
+  struct Scan {
+    uint64_t digest = 0;                              // of the slot
+    std::vector<std::pair<uint64_t, Instant>> found;  // sorted: each tombstone's digest, and when it was first found
+    Instant oldest = Instant::max();
   };
   struct Round {  // one vote of all members on erasing tombstones; only one runs at a time
     RequestId id;
     Instant ends{0};
-    std::map<std::string, uint64_t>
-        tombstones;               // storage key → digest; only tombstones that no member has refused to erase
+    Tombstones tombstones;        // those that no member has refused to erase
     std::set<NodeIndex> missing;  // members that have not answered yet
   };
-  void look(Instant now, unsigned first, unsigned end);  // scans the slots from `first` up to `end` for tombstones
+  // Tombstones that were first found by `due` go into ripe_.
+  void scan(Slot slot, Instant now, Instant due);
   bool first_home(Slot slot) const;
   void finish_round(Turn& turn);
   bool agrees(const std::string& key, uint64_t digest) const;
-  std::vector<NodeIndex> other_members() const;  // those that have not left
   bool everybody_is_up(Instant now) const;
   void note(Turn& turn);
 
   Replica& replica_;
   unsigned next_slot_ = 0;
-  std::map<std::string, Seen> seen_;  // by storage key: tombstones of the keys for which this node is the first replica
+  std::map<Slot, Scan> scans_;  // of the slots of which this node is the first home
+  Tombstones ripe_;             // wait for a round
   Round round_;
-  std::string rest_;  // the first key in seen_ that did not fit into the latest round; empty if all did
 };
 
 }  // namespace node

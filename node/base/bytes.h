@@ -86,7 +86,7 @@ class Reader {
     if (read.bytes == 0) fail();
     return read.value;
   }
-  int64_t i64() {
+  [[gnu::always_inline]] int64_t i64() {
     const uint64_t value = u64();
     return static_cast<int64_t>((value >> 1) ^ (~(value & 1) + 1));
   }
@@ -100,7 +100,7 @@ class Reader {
     next_ += sizeof value;
     return big_endian(value);
   }
-  std::string_view string() {
+  [[gnu::always_inline]] std::string_view string() {
     const uint64_t size = u64();
     if (size > left()) {
       fail();

@@ -12,4 +12,12 @@ bool holds(const auto& variant) {
   return (... || (std::get_if<Types>(&variant) != nullptr));
 }
 
+// A visitor for std::visit, made of one function for each alternative.
+template <class... Cases>
+struct Overloaded : Cases... {
+  using Cases::operator()...;
+};
+template <class... Cases>
+Overloaded(Cases...) -> Overloaded<Cases...>;
+
 }  // namespace node

@@ -19,7 +19,6 @@ struct Timer {
     kAntiEntropy,
     kReconcile,
     kHandoff,
-    kRecovery,
     kReap,
     kReapMore,
     kTransfer,
@@ -27,7 +26,6 @@ struct Timer {
     kRequestDeadline,
     kTestHook,
   };
-  static constexpr size_t kKinds = 12;
   Kind kind = Kind::kHeartbeat;
   // The timer's argument: a peer's index for kReconcile, a request's id for kHintTimeout and kRequestDeadline.
   uint64_t request = 0;

@@ -71,7 +71,7 @@ struct Dot {
     actor.encode(w);
     w.u64(n);
   }
-  static Dot decode(Reader& r) {
+  [[gnu::always_inline]] static Dot decode(Reader& r) {
     const Actor actor = Actor::decode(r);
     return {actor, r.u64()};
   }

@@ -2,6 +2,8 @@
 // registers to memory.
 #include "node/causality/encoded_record.h"
 
+#include <span>
+
 #include "node/causality/join.h"
 
 namespace node {
@@ -35,22 +37,17 @@ Reader after_whole_cart(Reader r) {
   }
 }
 
-// Skips one encoded sibling, and returns the number of its dot.
-[[gnu::always_inline]] inline uint64_t skip_sibling(Reader& r) {
-  // In the usual line of a cart, each of the four numbers takes one byte. That needs fewer checks.
-  constexpr size_t kBytesBesideItem = Actor::kEncodedBytes + 4;
-  if (r.left() >= kBytesBesideItem) [[likely]] {
-    const auto* const numbers = reinterpret_cast<const unsigned char*>(r.position()) + Actor::kEncodedBytes;
-    const size_t n = numbers[0], type = numbers[1], length = numbers[2];
-    if ((n | length) < 0x80 && type <= 1 && r.left() >= kBytesBesideItem + length && numbers[3 + length] < 0x80)
-        [[likely]] {
-      r.take(kBytesBesideItem + length);
-      return n;
-    }
+// Skips one encoded sibling, and returns its dot.
+[[gnu::always_inline]] inline Dot skip_sibling(Reader& r) {
+  const Dot dot = Dot::decode(r);
+  // In the usual line of a cart, the type, the length and the quantity each take one byte. That needs fewer checks.
+  const auto* const bytes = reinterpret_cast<const unsigned char*>(r.position());
+  if (r.left() > 0x82 && bytes[0] <= 1 && bytes[1] < 0x80 && bytes[2 + bytes[1]] < 0x80) [[likely]] {
+    r.take(3 + size_t{bytes[1]});
+  } else {
+    skip_content(r);
   }
-  const uint64_t n = Dot::decode(r).n;
-  skip_content(r);
-  return n;
+  return dot;
 }
 
 // Iterates over encoded siblings.
@@ -59,16 +56,21 @@ class EncodedSiblings {
   struct Part {
     Dot dot;
     std::string_view bytes;  // the whole encoded sibling, including its dot
+    uint64_t count = 1;
   };
   struct End {};
 
-  [[gnu::always_inline]] EncodedSiblings(std::string_view bytes, uint64_t count) : reader_(bytes), left_(count) {
+  // A merge changes only the siblings whose dots are in the other record's context. Given that as `other`, each stretch
+  // of siblings between its runs becomes a single part. The last one extends to the end of `bytes`.
+  EncodedSiblings(std::string_view bytes, uint64_t count, const Context* other = nullptr)
+      : reader_(bytes), left_(count), joins_stretches_(other != nullptr) {
+    if (other != nullptr) runs_ = other->runs();
     read();
   }
   const Part& operator*() const { return part_; }
   const Part* operator->() const { return &part_; }
-  [[gnu::always_inline]] EncodedSiblings& operator++() {
-    --left_;
+  EncodedSiblings& operator++() {
+    left_ -= part_.count;
     read();
     return *this;
   }
@@ -79,44 +81,40 @@ class EncodedSiblings {
   [[gnu::always_inline]] void read() {
     if (left_ == 0) return;
     const char* const begin = reader_.position();
-    const uint64_t n = skip_sibling(reader_);
-    if (reader_.ok()) {
-      part_ = {{Actor::decode(begin), n}, {begin, reader_.position()}};
-    } else {
-      left_ = 0;
-    }
+    part_.dot = skip_sibling(reader_);
+    part_.count = joins_stretches_ ? skip_stretch() : 1;
+    part_.bytes = {begin, reader_.position()};
+    if (!reader_.ok()) left_ = 0;
+  }
+
+  // Returns the number of siblings in the stretch that begins with `part_`.
+  uint64_t skip_stretch() {
+    while (!runs_.empty() && Dot{runs_.front().actor, runs_.front().last} < part_.dot) runs_ = runs_.subspan(1);
+    if (runs_.empty()) return reader_.take(reader_.left()), left_;
+    const Dot end{runs_.front().actor, runs_.front().first};
+    uint64_t count = 1;
+    if (!(part_.dot < end)) return count;
+    const char* stop = reader_.position();
+    for (Reader r = reader_; count < left_ && skip_sibling(r) < end; ++count) stop = r.position();
+    reader_.take(static_cast<size_t>(stop - reader_.position()));
+    return count;
   }
 
   Reader reader_;
   uint64_t left_;
+  bool joins_stretches_;
+  std::span<const Context::Run> runs_;  // those of `other` that do not end before the current part
   Part part_;
 };
 
-// The front of an encoded list that is sorted by actor: `middle` has the elements of a given range of actors, and
-// `before` those that precede them. The rest is only counted.
-struct ActorSplit {
-  std::string_view before, middle;
-  uint64_t count = 0, in_middle = 0, after = 0;  // numbers of elements
-};
-
-// Reads a list whose elements each begin with an actor, up to the end of `middle`. `skip` skips one element.
-template <typename Skip>
-ActorSplit split_by_actor(Reader& from, Actor first, Actor last, Skip skip) {
-  Reader r = from;
-  ActorSplit split;
-  uint64_t left = split.count = r.count();
-  const auto take_while = [&](auto belongs) __attribute__((always_inline)) {
-    const char* const begin = r.position();
-    for (; left > 0 && r.left() >= Actor::kEncodedBytes && belongs(Actor::decode(r.position())); --left) skip(r);
-    return std::string_view(begin, r.position());
-  };
-  split.before = take_while([&](const Actor& actor) { return actor < first; });
-  split.in_middle = left;
-  split.middle = take_while([&](const Actor& actor) { return !(last < actor); });
-  split.in_middle -= left;
-  split.after = left;
-  from = r;
-  return split;
+// Skips the encoded runs whose actor satisfies `belongs`, at most `left` of them, and returns their bytes.
+[[gnu::always_inline]] inline std::string_view take_runs(Reader& r, uint64_t& left, auto belongs) {
+  const char* const begin = r.position();
+  for (; left > 0 && r.left() >= Actor::kEncodedBytes && belongs(Actor::decode(r.position())); --left) {
+    Dot::decode(r);
+    r.u64();
+  }
+  return {begin, r.position()};
 }
 
 }  // namespace
@@ -138,7 +136,7 @@ bool EncodedRecord::read(std::string_view bytes) {
   return rest.u64() == 0 && rest.u64() == 0 && rest.done();  // no counter, and no linearizable register
 }
 
-// Only the updates of actors that this record's context names can change. A single write names few actors, so most of
+// Only the updates that this record's context names can change. A single write names few, so most of
 // `older` is skipped, and copied to `out` as it is.
 EncodedRecord::Joined EncodedRecord::merge_into(std::string_view older, std::string& out) {
   using Part = EncodedSiblings::Part;
@@ -149,54 +147,44 @@ EncodedRecord::Joined EncodedRecord::merge_into(std::string_view older, std::str
   }
   const Actor first = context_.runs().front().actor, last = context_.runs().back().actor;
   Reader r(older);
-  const auto skip_run = [](Reader & run) __attribute__((always_inline)) {
-    run.take(Actor::kEncodedBytes);
-    run.u64();
-    run.u64();
-  };
-  const ActorSplit runs = split_by_actor(r, first, last, skip_run);
-  for (uint64_t left = runs.after; left > 0; --left) skip_run(r);
-  const std::string_view later_runs(runs.middle.data() + runs.middle.size(), r.position());
-  const ActorSplit siblings = split_by_actor(
-      r, first, last, [](Reader & sibling) __attribute__((always_inline)) { skip_sibling(sibling); });
-  if (!r.ok()) return Joined::kUnclear;
-  Reader affected_runs(runs.middle);
-  affected_.read_runs(affected_runs, runs.in_middle);
+  uint64_t left = r.count();
+  const std::string_view earlier_runs = take_runs(r, left, [&](const Actor& actor) { return actor < first; });
+  const uint64_t after_earlier = left;
+  Reader affected_runs(take_runs(r, left, [&](const Actor& actor) { return !(last < actor); }));
+  affected_.read_runs(affected_runs, after_earlier - left);
+  const uint64_t other_runs = Reader(older).u64() - affected_.runs().size();
+  const std::string_view later_runs = take_runs(r, left, [](const Actor&) { return true; });
+  const uint64_t siblings = r.count();
+  EncodedSiblings ours({r.position(), r.left()}, siblings, &context_);
 
   kept_.clear();
-  uint64_t count = siblings.count - siblings.in_middle;
+  uint64_t count = 0;
   bool damaged = false;
   const auto keep = [&](const Part& part) {
-    ++count;
-    if (!kept_.empty() && kept_.back().data() + kept_.back().size() == part.bytes.data()) {
-      kept_.back() = {kept_.back().data(), kept_.back().size() + part.bytes.size()};
-    } else {
-      kept_.push_back(part.bytes);
-    }
+    count += part.count;
+    kept_.push_back(part.bytes);
   };
   const auto keep_one = [&](const Part& one, const Part& other) {
     damaged |= one.bytes != other.bytes;
     keep(one);
     return false;
   };
-  bool changed =
-      join_siblings(EncodedSiblings(siblings.middle, siblings.in_middle), EncodedSiblings::End(), affected_,
-                    EncodedSiblings(siblings_, count_), EncodedSiblings::End(), context_, keep, keep, keep_one);
-  if (damaged) return Joined::kUnclear;
+  bool changed = join_siblings(ours, EncodedSiblings::End(), affected_, EncodedSiblings(siblings_, count_),
+                               EncodedSiblings::End(), context_, keep, keep, keep_one);
+  if (damaged || !r.ok() || !ours.rest().ok()) return Joined::kUnclear;
   changed |= affected_.add(context_);
   if (!changed) return Joined::kSame;
 
   constexpr size_t kMostRunBytes = 36;
   out.clear();
   Writer w(out, older.size() + siblings_.size() + kMostRunBytes * (context_.runs().size() + 1));
-  w.u64(runs.count - runs.in_middle + affected_.runs().size());
-  w.raw(runs.before);
+  w.u64(other_runs + affected_.runs().size());
+  w.raw(earlier_runs);
   affected_.encode_runs(w);
   w.raw(later_runs);
   w.u64(count);
-  w.raw(siblings.before);
   for (const std::string_view piece : kept_) w.raw(piece);
-  w.raw({r.position(), r.left()});  // the later siblings, and the counter and the register of `older`
+  w.raw({ours.rest().position(), ours.rest().left()});  // the counter and the register, unless a part had them
   return Joined::kNews;
 }
 

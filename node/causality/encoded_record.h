@@ -37,7 +37,7 @@ class EncodedRecord {
 
   // Scratch space for merge_into().
   Context affected_;                    // the part of the older record's context that the merge can change
-  std::vector<std::string_view> kept_;  // the surviving siblings; those that are adjacent in memory form one piece
+  std::vector<std::string_view> kept_;  // the surviving siblings
 };
 
 }  // namespace node

@@ -1,6 +1,8 @@
 #include "node/causality/linear.h"
 
 #include <algorithm>
+#include <functional>
+#include <iterator>
 #include <tuple>
 
 namespace node {
@@ -34,19 +36,14 @@ void Linear::merge(const Linear& other) {
     tag = other.tag;
     value = other.value;
   }
+  // In descending order, the first claim of each session is its newest.
   std::vector<Claim> merged;
-  auto i = claims.begin();
-  auto j = other.claims.begin();
-  while (i != claims.end() || j != other.claims.end()) {
-    if (j == other.claims.end() || (i != claims.end() && i->session < j->session)) {
-      merged.push_back(*i++);
-    } else if (i == claims.end() || j->session < i->session) {
-      merged.push_back(*j++);
-    } else {
-      merged.push_back(std::max(*i++, *j++));
-    }
+  std::merge(claims.rbegin(), claims.rend(), other.claims.rbegin(), other.claims.rend(), std::back_inserter(merged),
+             std::greater<>());
+  claims.assign(std::reverse_iterator(std::ranges::unique(merged, {}, &Claim::session).begin()), merged.rend());
+  if (const Claim* lowest = find(floor())) {
+    std::erase_if(claims, [below = lowest->tag](const Claim& claim) { return claim.tag < below; });
   }
-  claims = std::move(merged);
 }
 
 void Linear::encode(Writer& w) const {

@@ -35,6 +35,11 @@ struct Linear {
   std::optional<std::string> value;
   std::vector<Claim> claims;  // sorted by session
 
+  // Two claims belong to no session, and let old claims expire (replica/linear.cc). Claims with a lower tag than that
+  // of the floor are dropped. The mark has the next floor, and in `seq` the time at which it was set.
+  static Actor floor() { return Actor::incarnation(0, 0); }
+  static Actor mark() { return Actor::incarnation(0, 1); }
+
   bool empty() const { return tag.counter == 0; }
   const Claim* find(const Actor& session) const;
   // Merges `other` into this register. Keeps the value with the larger tag, and the newer Claim of each session.

@@ -24,10 +24,14 @@
 
 namespace node {
 
+// Versions carry their coordinator's wall clock time in microseconds, which tells consecutive writes apart. Data from
+// before version 0.8.0 has milliseconds. Between the years 1973 and 5138, the size of the number shows its unit.
+constexpr int64_t in_microseconds(int64_t wall) { return wall > 0 && wall < 100'000'000'000'000 ? wall * 1000 : wall; }
+
 // A version of a plain value, as a client wrote it.
 struct PlainValue {
   std::string bytes;
-  int64_t wall_ms = 0;  // the coordinator's wall clock time; GET returns the sibling with the latest time
+  int64_t wall = 0;  // GET returns the sibling with the latest time
   friend bool operator==(const PlainValue&, const PlainValue&) = default;
   friend auto operator<=>(const PlainValue&, const PlainValue&) = default;
 };
@@ -51,7 +55,7 @@ struct CartEntry {
   friend auto operator<=>(const CartEntry&, const CartEntry&) = default;
 };
 struct WholeCart {
-  int64_t wall_ms = 0;
+  int64_t wall = 0;
   std::vector<CartEntry> entries;  // sorted by tag
   friend bool operator==(const WholeCart&, const WholeCart&) = default;
   friend auto operator<=>(const WholeCart&, const WholeCart&) = default;

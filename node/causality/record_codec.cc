@@ -25,11 +25,11 @@ void encode_content(Writer& w, const Content& content) {
   w.u64(content.index());
   if (const auto* plain = std::get_if<PlainValue>(&content)) {
     w.string(plain->bytes);
-    w.i64(plain->wall_ms);
+    w.i64(plain->wall);
   } else if (const auto* line = std::get_if<CartLine>(&content)) {
     encode_line(w, *line);
   } else if (const auto* cart = std::get_if<WholeCart>(&content)) {
-    w.i64(cart->wall_ms);
+    w.i64(cart->wall);
     w.u64(cart->entries.size());
     for (const CartEntry& entry : cart->entries) {
       entry.tag.encode(w);
@@ -44,7 +44,7 @@ void decode_content(Reader& r, Content& content, bool with_values) {
       auto& plain = content.emplace<PlainValue>();
       const std::string_view value = r.string();
       if (with_values) plain.bytes += value;
-      plain.wall_ms = r.i64();
+      plain.wall = r.i64();
       return;
     }
     case kTypeOfCartLine:
@@ -52,7 +52,7 @@ void decode_content(Reader& r, Content& content, bool with_values) {
       return;
     case 2: {
       auto& cart = content.emplace<WholeCart>();
-      cart.wall_ms = r.i64();
+      cart.wall = r.i64();
       const uint64_t count = r.count();
       for (uint64_t i = 0; i < count && r.ok(); ++i) {
         CartEntry& entry = cart.entries.emplace_back();

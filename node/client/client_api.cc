@@ -63,13 +63,14 @@ void ClientApi::on_request(Turn& turn, ClientRequest&& request) {
   if (pipelines_.admit(turn.now, request)) begin(turn, request, std::nullopt);
 }
 
-void ClientApi::on_answered(Turn& turn, const Reply& reply) {
+bool ClientApi::on_answered(Turn& turn, const Reply& reply) {
   const ClientId client = reply.client;
   const bool progressed = !reply.resp.starts_with("-TIMEOUT") && !reply.resp.starts_with("-BUSY");
   std::vector<Pipelines::Next> next;
   const bool over = pipelines_.answered(client, reply.ticket, turn.now, progressed, next);
   for (const auto& [request, waited] : next) begin(turn, request, waited);
   if (over) sessions_.erase(client);
+  return !next.empty();
 }
 
 Pipelines::Scope ClientApi::scope_of(const ClientRequest& request) const {
@@ -193,59 +194,40 @@ const std::string* ClientApi::refuse(Turn& turn, const ClientRequest& request) {
   return late ? &too_late_ : &too_many_;
 }
 
-void ClientApi::run_data_command(Turn& turn, const Asker& asker, Session& session, int listener, const Words& words) {
+void ClientApi::run_data_command(Turn& turn, Asker asker, Session& session, int listener, const Words& words) {
   const Options& options = replica_.options();
+  const auto refuse = [&](const auto& why) { Coordinator::answer(turn, replica_, asker, error_reply(why)); };
   Result<Command> command = parse_command(words, options);
-  if (!command) {
-    Coordinator::answer(turn, replica_, asker, error_reply(command.error()));
-    return;
-  }
+  if (!command) return refuse(command.error());
   session.caller.command = command->name;
-  if (!replica_.member()) {
-    Coordinator::answer(turn, replica_, asker,
-                        error_reply(Error{Error::Kind::kUnavailable, "this node is no member of a cluster"}));
-    return;
+  std::string why =
+      replica_.member() ? membership_.introductions.why_not_serving(turn.now) : "this node is no member of a cluster";
+  if (!why.empty()) return refuse(Error{Error::Kind::kUnavailable, std::move(why)});
+  if (why = why_restore_is_refused(*command, asker, session); !why.empty()) return refuse(why);
+  if (const std::string elsewhere = redirection(turn, *command, session, listener); !elsewhere.empty()) {
+    return Coordinator::answer(turn, replica_, asker, error_line(elsewhere));
   }
-  if (std::string why = membership_.introductions.why_not_serving(turn.now); !why.empty()) {
-    Coordinator::answer(turn, replica_, asker, error_reply(Error{Error::Kind::kUnavailable, std::move(why)}));
-    return;
-  }
-  if (std::string why = why_restore_is_refused(*command, asker, session); !why.empty()) {
-    Coordinator::answer(turn, replica_, asker, error_reply(why));
-    return;
-  }
-  if (std::string elsewhere = redirection(turn, *command, session, listener); !elsewhere.empty()) {
-    std::string resp;
-    resp::error(resp, elsewhere);
-    Coordinator::answer(turn, replica_, asker, std::move(resp));
-    return;
-  }
-  Asker with_meta = asker;
-  with_meta.meta = asker.meta || session.meta;
-  if (command->kind == Command::Kind::kSmembers && !command->with_tags) with_meta.types = "~";
-  auto pick = [](std::optional<int> own, std::optional<int> of_session, int of_node) {
-    return static_cast<size_t>(own.value_or(of_session.value_or(of_node)));
-  };
-  Mode mode = command->mode.value_or(session.mode.value_or(options.mode));
-  if (Result<void> fits = command->fits(mode); !fits) {
-    Coordinator::answer(turn, replica_, asker, error_reply(fits.error()));
-    return;
-  }
+  const Mode mode = command->mode.value_or(session.mode.value_or(options.mode));
+  if (Result<void> fits = command->fits(mode); !fits) return refuse(fits.error());
   command->mode = mode;
-  Quorum quorum{std::min(pick(command->r, session.r, options.read_quorum), replica_.replicas()),
-                std::min(pick(command->w, session.w, options.write_quorum), replica_.replicas()), mode};
+  const auto pick = [this](std::optional<int> own, std::optional<int> of_session, int of_node) {
+    return std::min(static_cast<size_t>(own.value_or(of_session.value_or(of_node))), replica_.replicas());
+  };
+  Quorum quorum{pick(command->r, session.r, options.read_quorum), pick(command->w, session.w, options.write_quorum),
+                mode};
   if (mode == Mode::kLin) quorum.r = quorum.w = replica_.replicas() / 2 + 1;
-  Duration timeout = command->timeout.value_or(options.request_timeout);
+  const Duration timeout = command->timeout.value_or(options.request_timeout);
   // A request that has used up over half of its timeout would probably time out with an unknown outcome. Refuse the
   // request instead, so that the client knows that nothing happened.
   if (asker.waited > timeout / 2) {
     ++replica_.counters.busy;
-    Coordinator::answer(turn, replica_, asker,
-                        busy_reply("the requests before it, of the same connection and key, did not end within " +
-                                   milliseconds(asker.waited) + " ms; this one was not begun"));
-    return;
+    return refuse(
+        Error{Error::Kind::kBusy, "the requests before it, of the same connection and key, did not end within " +
+                                      milliseconds(asker.waited) + " ms; this one was not begun"});
   }
-  coordinator_.begin(turn, with_meta, std::move(*command), words, quorum, timeout);
+  asker.meta = asker.meta || session.meta;
+  if (command->kind == Command::Kind::kSmembers && !command->with_tags) asker.types = "~";
+  coordinator_.begin(turn, asker, std::move(*command), words, quorum, timeout);
 }
 
 // Returns an error text if a RESTORE could resurrect deleted keys, and otherwise an empty string. The risk exists if
@@ -312,7 +294,7 @@ std::string ClientApi::local_reply(Turn& turn, std::string_view command, Session
   } else if (command == "CONFIG") {
     resp = config_command(options, words);
   } else if (command == "TIME") {
-    resp::words(resp, {std::to_string(turn.wall.count() / 1000), std::to_string(turn.wall.count() % 1000 * 1000)});
+    resp::words(resp, {std::to_string(turn.wall.count() / 1'000'000), std::to_string(turn.wall.count() % 1'000'000)});
   } else if (command == "DBSIZE") {
     resp::integer(resp, static_cast<int64_t>(replica_.records.size()));
   } else if (command == "INFO") {
@@ -372,7 +354,7 @@ Stats ClientApi::stats() const {
           {"epoch", replica_.table().epoch},
           {"fetched", c.fetched},
           {"slots_to_fetch", membership_.slots_to_fetch()},
-          {"slots_to_drop", membership_.slots_to_drop()}};
+          {"slots_to_drop", replica_.misplaced_slots().size()}};
 }
 
 }  // namespace node

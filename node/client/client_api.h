@@ -28,8 +28,9 @@ class ClientApi {
   void set_addresses(const std::array<std::string, 2>& addresses) { addresses_ = addresses; }
   void on_came(const ClientCame& came, Instant now);
   void on_request(Turn& turn, ClientRequest&& request);
-  // Called for every reply. Starts the pipelined requests that were waiting for the answered request.
-  void on_answered(Turn& turn, const Reply& reply);
+  // Called for every reply. Starts the pipelined requests that were waiting for the answered request, and
+  // returns whether there were any.
+  bool on_answered(Turn& turn, const Reply& reply);
   void on_gone(ClientId client) {
     if (pipelines_.hang_up(client)) sessions_.erase(client);
     had_refusal_.erase(client);
@@ -48,7 +49,7 @@ class ClientApi {
   Pipelines::Scope scope_of(const ClientRequest& request) const;
   // Starts a request. `waited` is set if the request had to wait for earlier requests of its connection.
   void begin(Turn& turn, const ClientRequest& request, std::optional<Duration> waited);
-  void run_data_command(Turn& turn, const Asker& asker, Session& session, int listener, const Words& words);
+  void run_data_command(Turn& turn, Asker asker, Session& session, int listener, const Words& words);
   // Returns a STALE or MOVED error if the client should ask another node, and otherwise an empty string.
   std::string redirection(Turn& turn, const Command& command, const Session& session, int listener);
   // Why a RESTORE is refused because its snapshot is too old, or an empty string.

@@ -1,7 +1,8 @@
 #include "node/commands/config.h"
 
+#include <fnmatch.h>
+
 #include <algorithm>
-#include <cctype>
 
 #include "node/settings/settings.h"
 #include "node/wire/command.h"
@@ -9,30 +10,6 @@
 #include "node/wire/resp.h"
 
 namespace node {
-
-// Matches `text` against a glob pattern. On a mismatch, goes back to the last `*` and lets the `*` match one more
-// character.
-bool matches(std::string_view pattern, std::string_view text) {
-  const auto same = [](char a, char b) {
-    return a == '?' || std::tolower(static_cast<unsigned char>(a)) == std::tolower(static_cast<unsigned char>(b));
-  };
-  size_t at = 0, star = std::string_view::npos, retry = 0;
-  for (size_t i = 0; i < text.size();) {
-    if (at < pattern.size() && pattern[at] == '*') {
-      star = at++;
-      retry = i;
-    } else if (at < pattern.size() && same(pattern[at], text[i])) {
-      ++at;
-      ++i;
-    } else if (star != std::string_view::npos) {
-      at = star + 1;
-      i = ++retry;
-    } else {
-      return false;
-    }
-  }
-  return pattern.find_first_not_of('*', at) == std::string_view::npos;
-}
 
 std::string config_command(const Options& options, const Words& words) {
   if (to_upper(words[1]) != "GET")
@@ -46,7 +23,9 @@ std::string config_command(const Options& options, const Words& words) {
                          {"appendonly", "no"}});
   std::vector<std::string> found;
   for (const auto& [name, value] : all) {
-    const auto fits = [&of = name](const std::string& pattern) { return matches(pattern, of); };
+    const auto fits = [&of = name](const std::string& pattern) {
+      return fnmatch(pattern.c_str(), of.c_str(), FNM_CASEFOLD) == 0;
+    };
     if (std::any_of(words.begin() + 2, words.end(), fits)) found.insert(found.end(), {name, value});
   }
   std::string resp;

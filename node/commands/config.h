@@ -2,7 +2,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include "node/options.h"
 #include "node/wire/effects.h"
@@ -11,8 +10,5 @@ namespace node {
 
 // The encoded reply to CONFIG GET: the settings whose names match one of the patterns.
 std::string config_command(const Options& options, const Words& words);
-
-// Glob matching of the whole text, ignoring case. `*` matches any run of characters, and `?` any one character.
-bool matches(std::string_view pattern, std::string_view text);
 
 }  // namespace node

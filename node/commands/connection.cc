@@ -35,11 +35,7 @@ std::string set_word(std::string& target, const std::string& what, const std::st
 // There are no passwords. As in an unconfigured Redis, anybody may log in as `default`.
 bool may_log_in(const std::string& user) { return user == "default"; }
 
-std::string wrong_password() {
-  std::string resp;
-  resp::error(resp, "WRONGPASS there is one user, default, who needs no password");
-  return resp;
-}
+std::string wrong_password() { return error_line("WRONGPASS there is one user, default, who needs no password"); }
 
 std::string greeting(ClientId client, bool resp3) {
   std::string resp;
@@ -109,11 +105,7 @@ std::string reply_command(const std::string& what, Answers& answers) {
 std::string hello_command(ClientId client, Session& session, const Words& words) {
   const std::optional<int64_t> version = words.size() > 1 ? parse_integer(words[1]) : session.resp3 ? 3 : 2;
   if (!version) return error_reply("Protocol version is not an integer or out of range");
-  if (*version != 2 && *version != 3) {
-    std::string resp;
-    resp::error(resp, "NOPROTO unsupported protocol version: 2 or 3");
-    return resp;
-  }
+  if (*version != 2 && *version != 3) return error_line("NOPROTO unsupported protocol version: 2 or 3");
   std::string name = session.name;
   for (size_t at = 2; at < words.size();) {
     const std::string option = to_upper(words[at]);

@@ -1,95 +1,39 @@
 #include "node/commands/dump.h"
 
-#include <algorithm>
-#include <charconv>
-#include <concepts>
-#include <iterator>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace node {
 
 namespace {
 
-void quote(std::string& out, std::string_view text) {
-  static constexpr char kDigits[] = "0123456789abcdef";
-  const auto is_text = [](char c) { return c >= 0x20 && c <= 0x7e && c != '"' && c != '\\'; };
-  out.push_back('"');
-  for (auto at = text.begin(); at != text.end();) {
-    const auto plain_end = std::find_if_not(at, text.end(), is_text);
-    out.append(at, static_cast<size_t>(plain_end - at));
-    at = plain_end;
-    if (at == text.end()) break;
-    const char c = *at++;
-    if (c == '"' || c == '\\') {
-      out.push_back('\\');
-      out.push_back(c);
-    } else {  // keys and values are binary, so escape each byte separately
-      out += "\\u00";
-      out.push_back(kDigits[static_cast<unsigned char>(c) >> 4]);
-      out.push_back(kDigits[static_cast<unsigned char>(c) & 15]);
+// Keys and values are binary, so each byte is escaped separately. A JSON library would insist on UTF-8.
+std::string json_string(std::string_view bytes) {
+  std::string text = "\"";
+  for (const char c : bytes) {
+    if (c == '"' || c == '\\') text += '\\';
+    if (c >= 0x20 && c <= 0x7e) {
+      text += c;
+    } else {
+      text += fmt::format("\\u{:04x}", static_cast<unsigned char>(c));
     }
   }
-  out.push_back('"');
+  return text + '"';
 }
 
-void begin_field(std::string& out, std::string_view name) {
-  if (out.back() != '{') out.push_back(',');
-  out.push_back('"');
-  out += name;
-  out += "\":";
+std::string fields_of(const PlainValue& plain) { return R"("value":)" + json_string(plain.bytes); }
+
+std::string fields_of(const CartLine& line) {
+  if (line.of_set()) return R"("member":)" + json_string(line.item);
+  return fmt::format(R"("item":{},"quantity":{})", json_string(line.item), line.quantity);
 }
 
-void field(std::string& out, std::string_view name, std::string_view text) {
-  begin_field(out, name);
-  quote(out, text);
-}
-
-template <std::integral Number>
-void field(std::string& out, std::string_view name, Number number) {
-  begin_field(out, name);
-  char digits[24];
-  out.append(digits, std::to_chars(std::begin(digits), std::end(digits), number).ptr);
-}
-
-void put(std::string& out, const CartLine& line) {
-  field(out, line.of_set() ? "member" : "item", line.item);
-  if (!line.of_set()) field(out, "quantity", line.quantity);
-}
-
-void put(std::string& out, const Sibling& sibling) {
-  out += "{";
-  field(out, "id", sibling.dot.to_string());
-  if (const auto* plain = std::get_if<PlainValue>(&sibling.content)) {
-    field(out, "value", plain->bytes);
-  } else if (const auto* line = std::get_if<CartLine>(&sibling.content)) {
-    put(out, *line);
-  } else if (const auto* cart = std::get_if<WholeCart>(&sibling.content)) {
-    out += ",\"entries\":[";
-    for (const CartEntry& entry : cart->entries) {
-      if (out.back() != '[') out += ",";
-      out += "{";
-      field(out, "tag", entry.tag.to_string());
-      put(out, entry.line);
-      out += "}";
-    }
-    out += "]";
+std::string fields_of(const WholeCart& cart) {
+  std::vector<std::string> entries;
+  for (const CartEntry& entry : cart.entries) {
+    entries.push_back(fmt::format(R"({{"tag":{},{}}})", json_string(entry.tag.to_string()), fields_of(entry.line)));
   }
-  out += "}";
-}
-
-void put(std::string& out, const Tally& tally) {
-  out += "{";
-  field(out, "id", tally.actor.to_string());
-  field(out, "seq", tally.n);
-  field(out, "plus", tally.plus);
-  field(out, "minus", tally.minus);
-  out += "}";
-}
-
-void put(std::string& out, const Linear& linear) {
-  out += "{";
-  field(out, "id", std::to_string(linear.tag.counter) + "@" + linear.tag.actor.to_string());
-  field(out, "value", *linear.value);
-  out += "}";
+  return fmt::format(R"("entries":[{}])", fmt::join(entries, ","));
 }
 
 // Appends a table's records to the page. Returns false if the page filled up before the table's end.
@@ -107,49 +51,33 @@ bool page_table(const RecordTable& table, const std::string& from, size_t limit,
   });
 }
 
-// Counts the records that this node holds in slots for which it is not a replica.
-size_t strays(const Replica& replica) {
-  size_t count = 0;
-  replica.each_misplaced([&](Slot slot) {
-    count += replica.records.tree().count({slot, 0, 0});
-    return true;
-  });
-  return count;
-}
-
-// Returns a JSON line that counts the writes not yet on disk and the records in slots that this node does not own.
-// Returns an empty string if both counts are 0.
-std::string unsettled_json(uint64_t unsynced, size_t strays) {
-  if (unsynced == 0 && strays == 0) return "";
-  std::string out = "{";
-  if (unsynced > 0) field(out, "unsynced", unsynced);
-  if (strays > 0) field(out, "strays", strays);
-  return out + "}";
+// Adds a line that counts the writes that are not on disk yet, and the misplaced records, unless there are none.
+void add_unsettled(const Replica& replica, DumpPage& page) {
+  size_t strays = 0;
+  for (const Slot slot : replica.misplaced_slots()) strays += replica.records.tree().count({slot, 0, 0});
+  std::vector<std::string> fields;
+  if (replica.journal.unsynced() > 0) fields.push_back(fmt::format(R"("unsynced":{})", replica.journal.unsynced()));
+  if (strays > 0) fields.push_back(fmt::format(R"("strays":{})", strays));
+  if (!fields.empty()) page.lines.push_back(fmt::format("{{{}}}", fmt::join(fields, ",")));
 }
 
 }  // namespace
 
 std::string record_json(const std::string& key, const Record& record, const std::string& home) {
-  std::string out = "{";
-  field(out, "key", key);
-  out += ",\"versions\":[";
-  for (const Sibling& sibling : record.siblings) {
-    if (out.back() != '[') out += ",";
-    put(out, sibling);
+  std::vector<std::string> versions;
+  const auto add = [&](const std::string& id, const std::string& fields) {
+    versions.push_back(fmt::format(R"({{"id":{},{}}})", json_string(id), fields));
+  };
+  for (const auto& [dot, content] : record.siblings) {
+    add(dot.to_string(), std::visit([](const auto& each) { return fields_of(each); }, content));
   }
   for (const Tally& tally : record.tallies) {
-    if (out.back() != '[') out += ",";
-    put(out, tally);
+    add(tally.actor.to_string(), fmt::format(R"("seq":{},"plus":{},"minus":{})", tally.n, tally.plus, tally.minus));
   }
-  if (record.linear.value) {
-    if (out.back() != '[') out += ",";
-    put(out, record.linear);
-  }
-  out += "]";
-  field(out, "context", record.context.token());
-  if (!home.empty()) field(out, "home", home);
-  out += "}";
-  return out;
+  const auto& [tag, value, claims] = record.linear;
+  if (value) add(fmt::format("{}@{}", tag.counter, tag.actor.to_string()), R"("value":)" + json_string(*value));
+  return fmt::format(R"({{"key":{},"versions":[{}],"context":"{}"{}}})", json_string(key), fmt::join(versions, ","),
+                     record.context.token(), home.empty() ? "" : R"(,"home":)" + json_string(home));
 }
 
 bool dump_page(const Replica& replica, const std::string& cursor, size_t limit, DumpPage& page) {
@@ -157,10 +85,7 @@ bool dump_page(const Replica& replica, const std::string& cursor, size_t limit, 
   bool hints = !cursor.empty() && cursor[0] == 'h';
   bool records = cursor == "0" || (!cursor.empty() && cursor[0] == 'r');
   if (!hints && !records) return false;
-  if (cursor == "0") {
-    std::string unsettled = unsettled_json(replica.journal.unsynced(), strays(replica));
-    if (!unsettled.empty()) page.lines.push_back(std::move(unsettled));
-  }
+  if (cursor == "0") add_unsettled(replica, page);
   std::string from = from_hex(std::string_view(cursor).substr(1));
   if (records) {
     bool done = page_table(replica.records, from, limit, 'r', page, [](const std::string& key, const Record& r) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/wire/command.h"
+#include "node/wire/replies.h"
 #include "node/wire/resp.h"
 
 namespace node {
@@ -133,9 +134,7 @@ std::string ring_command(const RingView& view, const Words& words) {
   if (words.size() == 2 && (what == "UP" || what == "DOWN")) return list_reply(view, what == "UP");
   if (what == "LOAD" && words.size() == 2) return load_reply(view);
   if (what == "PIE" && words.size() == 2) return pie_reply(view);
-  std::string resp;
-  resp::error(resp, "ERR RING, RING TABLE [JSON], RING UP, RING DOWN, RING LOAD, RING PIE");
-  return resp;
+  return error_reply("RING, RING TABLE [JSON], RING UP, RING DOWN, RING LOAD, RING PIE");
 }
 
 std::string route_reply(const RingView& view, const std::string& key, size_t most) {

@@ -38,7 +38,7 @@ struct SnapshotCursor {
 
 // Returns encoded records whose merge is `record`, each small enough for one request if that is possible.
 std::vector<std::string> pieces_of(const Record& record) {
-  constexpr size_t kMaxEntryBytes = 64;  // of an encoded run or tally
+  constexpr size_t kMaxEntryBytes = 64;  // of an encoded run, tally or claim
   std::vector<std::string> pieces;
   Record piece;
   size_t bytes = 0;
@@ -65,7 +65,12 @@ std::vector<std::string> pieces_of(const Record& record) {
     piece.put(tally);
   }
   if (!record.linear.empty()) make_room(kMaxRestoredBytes);
-  piece.linear = record.linear;
+  piece.linear = {record.linear.tag, record.linear.value, {}};
+  for (const Claim& claim : record.linear.claims) {
+    make_room(kMaxEntryBytes);
+    piece.linear.tag.counter = 1;  // the lowest tag, which replaces no value
+    piece.linear.claims.push_back(claim);
+  }
   pieces.push_back(piece.encode());
   return pieces;
 }
@@ -123,7 +128,7 @@ std::string snapshot_page(const Replica& replica, const SnapshotCursor& cursor, 
   resp::array(resp, 3);
   resp::bulk(resp, next);
   resp::bulk(resp, requests);
-  resp::array(resp, 0);  // versions before 0.7.0 list the keys that they leave out
+  resp::array(resp, 0);
   return resp;
 }
 
@@ -142,7 +147,8 @@ void Snapshots::command(Turn& turn, const Words& words, bool own_copy, Answer an
   } else if (own_copy) {
     answer(turn, snapshot_page(replica_, {0, 0, storage_key(first_slot, "")}, last_slot));
   } else {
-    waiting_.push_back({first_slot, last_slot, std::max(turn.wall, WallTime(1)), std::move(answer)});
+    waiting_.push_back(
+        {first_slot, last_slot, static_cast<uint64_t>(std::max<int64_t>(turn.wall_ms(), 1)), std::move(answer)});
     advance(turn);
   }
 }
@@ -161,7 +167,7 @@ void Snapshots::advance(Turn& turn) {
       }
       if (!has_fetched_enough(request)) why = "too few other members have answered, so this snapshot could lack writes";
     }
-    const SnapshotCursor start{epoch_, static_cast<uint64_t>(request.asked.count()), storage_key(request.first, "")};
+    const SnapshotCursor start{epoch_, request.asked_ms, storage_key(request.first, "")};
     request.answer(turn, why.empty() ? snapshot_page(replica_, start, request.last) : no_snapshot(why));
     fetcher.sources.clear();
     epoch_ = 0;

@@ -39,7 +39,7 @@ class Snapshots {
   struct Waiting {
     Slot first = 0;
     Slot last = 0;
-    WallTime asked{0};
+    uint64_t asked_ms = 0;
     Answer answer;
   };
   void advance(Turn& turn);

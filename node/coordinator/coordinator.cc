@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 
+#include "node/wire/replies.h"
 #include "node/wire/resp.h"
 
 namespace node {
@@ -49,9 +50,12 @@ void Coordinator::answer(Turn& turn, Replica& replica, const Asker& asker, std::
 void Coordinator::fail(Turn& turn, Request& request, const Error& error) {
   if (error.kind == Error::Kind::kTimeout) ++replica_.counters.timeouts;
   if (error.kind == Error::Kind::kUnavailable) ++replica_.counters.unavailable;
-  std::string resp;
-  resp::error(resp, to_line(error));
-  finish(turn, request, std::move(resp));
+  finish(turn, request, error_reply(error));
+}
+
+void Coordinator::abort(Turn& turn, Request& request, const Error& error) {
+  fail(turn, request, error);
+  done(request);
 }
 
 void Coordinator::succeed(Turn& turn, Request& request) {
@@ -64,9 +68,8 @@ void Coordinator::finish(Turn& turn, Request& request, std::string resp) {
   // which means "outcome unknown".
   if (request.may_have_happened && resp.starts_with('-') && !resp.starts_with("-TIMEOUT")) {
     const std::string last = resp.substr(1, resp.find('\r') - 1);
-    resp.clear();
-    resp::error(resp,
-                to_line({Error::Kind::kTimeout, "the write may have happened through a home that was lost; " + last}));
+    resp =
+        error_reply(Error{Error::Kind::kTimeout, "the write may have happened through a home that was lost; " + last});
   }
   if (request.asker.peer == Ring::kNobody) {  // a forwarded request is counted by the node that forwarded it
     CommandStats& stats = replica_.counters.commands[request.command.name];
@@ -79,6 +82,7 @@ void Coordinator::finish(Turn& turn, Request& request, std::string resp) {
   for (const Request::Answer& each : request.answers) moved += each.record.size();
   answer(turn, replica_, request.asker, std::move(resp), moved);
   request.state = State::kAnswered;
+  if (request.hint_deadline > Instant{0} && request.hint_deadline <= turn.now) end_soon(turn, request);
   while (!answered_.empty() && find(answered_.front()) == nullptr) answered_.pop_front();
   answered_.push_back(request.id.n);
 }
@@ -93,7 +97,7 @@ bool Coordinator::has_room(Turn& turn, size_t waiting) {
 }
 
 std::string Coordinator::meta_of(const Request& request) const {
-  std::string acks, hints;
+  std::string acks, hints, down;
   const auto list = [this](std::string& names, NodeIndex node) {
     if (!names.empty()) names += ',';
     names += replica_.name(node);
@@ -107,6 +111,7 @@ std::string Coordinator::meta_of(const Request& request) const {
     list(copy.holder == copy.home ? acks : hints, copy.holder);
     if (copy.holder != copy.home) hints += ">" + replica_.name(copy.home);
   }
+  for (const NodeIndex home : request.down) list(down, home);
   constexpr size_t kUsualMetaBytes = 200;
   std::string resp;
   resp.reserve(request.reply.size() + kUsualMetaBytes);
@@ -117,7 +122,8 @@ std::string Coordinator::meta_of(const Request& request) const {
                       {"r", std::to_string(request.quorum.r)},
                       {"w", std::to_string(request.quorum.w)},
                       {"acks", acks},
-                      {"hints", hints}});
+                      {"hints", hints},
+                      {"down", down}});
   return resp;
 }
 
@@ -140,11 +146,10 @@ bool Coordinator::refuse_if_unavailable(Turn& turn, Request& request, size_t nee
     if (!enough) break;
   }
   if (enough) return false;
-  fail(turn, request,
-       {Error::Kind::kUnavailable, std::to_string(reachable) + " of the key's " + std::to_string(candidates) +
-                                       (homes_only ? " homes" : " candidates") + " can be reached, " + what + " is " +
-                                       std::to_string(needed)});
-  done(request);
+  abort(turn, request,
+        {Error::Kind::kUnavailable, std::to_string(reachable) + " of the key's " + std::to_string(candidates) +
+                                        (homes_only ? " homes" : " candidates") + " can be reached, " + what + " is " +
+                                        std::to_string(needed)});
   return true;
 }
 
@@ -166,9 +171,7 @@ NodeIndex Coordinator::free_fallback(const Request& request, Instant now) const 
   const Placement& placement = placement_of(request);
   for (size_t i = placement.homes; i < placement.preference_list.size(); ++i) {
     NodeIndex node = placement.preference_list[i];
-    if (request.state == State::kReading ? !request.asked_node(node) && replica_.up(node, now)
-                                         : !request.holds_copy(node) && replica_.can_store(node, now))
-      return node;
+    if (!request.holds_copy(node) && replica_.can_store(node, now)) return node;
   }
   return Ring::kNobody;
 }
@@ -200,11 +203,10 @@ bool Coordinator::coordinator_changed(const Request& request) const {
 
 void Coordinator::give_up(Turn& turn, Request& request) {
   const bool begun = request.state != State::kReading;
-  fail(turn, request,
-       {begun ? Error::Kind::kTimeout : Error::Kind::kUnavailable,
-        std::string("the members have changed, and another home coordinates this session's writes of the key") +
-            (begun ? "; the write may still happen" : "")});
-  done(request);
+  abort(turn, request,
+        {begun ? Error::Kind::kTimeout : Error::Kind::kUnavailable,
+         std::string("the members have changed, and another home coordinates this session's writes of the key") +
+             (begun ? "; the write may still happen" : "")});
 }
 
 Request& Coordinator::renumber(const Turn& turn, uint64_t n) {
@@ -260,18 +262,15 @@ void Coordinator::on_hint_timeout(Turn& turn, uint64_t n) {
     if (request->state == State::kRepairing && request->quorum.mode == Mode::kLin) return;
     return stop_waiting(turn, n);
   }
-  if (request->state == State::kReading && fallbacks_count(*request)) {
-    while (find(n) != nullptr && request->asked.size() < placement_of(*request).preference_list.size() &&
-           request->state == State::kReading) {
-      NodeIndex fallback = free_fallback(*request, turn.now);
-      if (fallback == Ring::kNobody) return;
-      request->asked.push_back(fallback);
-      ask(turn, *request, {fallback});
-    }
-    return;
-  }
   if (request->state != State::kReplicating && request->state != State::kAnswered) return;
   for (NodeIndex home : request->unacknowledged_homes()) hint_for(turn, *request, home);
+  if (request->state == State::kAnswered) end_soon(turn, *request);
+}
+
+// An answered request still holds its values, so it waits only briefly for late nodes, whatever its TIMEOUT is.
+void Coordinator::end_soon(const Turn& turn, Request& request) {
+  request.deadline = std::min(request.deadline, turn.now + replica_.options().hint_timeout);
+  watch_deadline(turn, request);
 }
 
 void Coordinator::on_deadline(Turn& turn, uint64_t n) {

@@ -32,7 +32,7 @@ class Coordinator {
              Duration timeout);
 
   void on_read_reply(Turn& turn, NodeIndex from, const RequestId& id, std::string record);
-  void on_write_reply(Turn& turn, NodeIndex from, const RequestId& id, bool refused);
+  void on_written(Turn& turn, NodeIndex from, uint64_t n);  // `from` has stored its copy of the write
   void on_forward_reply(Turn& turn, const RequestId& id, std::string resp);
   void on_local_copy(Turn& turn, const LocalCopy& copy);
   void on_hint_timeout(Turn& turn, uint64_t request);  // hint_timeout has passed since the replicas were contacted
@@ -43,9 +43,9 @@ class Coordinator {
   void on_disk_failure(Turn& turn, const std::string& reason);
   // Continues all open requests under a new routing table.
   void begin_epoch(Turn& turn);
-  // Called when `member` confirms that this node's disk was not rolled back to an older state (replica/read_guard.h).
-  // Retries the reads that were waiting for such a confirmation.
-  void on_witness(Turn& turn, NodeIndex member);
+  // Lets the open reads react to peers that have come up or gone down. Called at every heartbeat. Also asks the node
+  // `again` once more, because it may have missed the question, or may only now answer it.
+  void continue_reads(Turn& turn, NodeIndex again = Ring::kNobody);
   // Saves the highest dot and the counter totals that this node has written to `record` since it started. Called for
   // records that this node does not store. Otherwise its next write of the key could reuse a dot or lower a total.
   void remember(const std::string& key, const Record& record);
@@ -68,8 +68,11 @@ class Coordinator {
   // Milliseconds until the request's deadline, to send along to replicas.
   static uint64_t left(const Turn& turn, const Request& request);
   void begin_read(Turn& turn, Request& request);
+  std::vector<NodeIndex> add_targets(Request& request, Instant now) const;
   void ask(Turn& turn, Request& request, std::vector<NodeIndex> nodes);
   void take_answer(Turn& turn, Request& request, NodeIndex node, std::string record);
+  bool has_read_quorum(Request& request, Instant now) const;
+  void use_answers(Turn& turn, Request& request);
   void prepare_reply(Turn& turn, Request& request);
   bool needs_repair(const Request& request) const;
   void repair(Turn& turn, Request& request);
@@ -93,6 +96,7 @@ class Coordinator {
   void read_again(Turn& turn, uint64_t n);
   void replicate_again(Turn& turn, Request& request);
   void watch_deadline(const Turn& turn, const Request& request);
+  void end_soon(const Turn& turn, Request& request);
   void stop_waiting(Turn& turn, uint64_t n);  // ends the request with what it has achieved so far
   void start_hint_timeout(Turn& turn, Request& request);
   // note_own_copy() records that this node is storing a copy of the write. That copy counts towards W once journal
@@ -115,6 +119,7 @@ class Coordinator {
   // The first fallback in the preference list that can serve the request and is not yet used by it, or kNobody.
   NodeIndex free_fallback(const Request& request, Instant now) const;
   void fail(Turn& turn, Request& request, const Error& error);
+  void abort(Turn& turn, Request& request, const Error& error);  // fails, and ends the request at once
   void succeed(Turn& turn, Request& request);
   // Sends the reply, and updates the statistics.
   void finish(Turn& turn, Request& request, std::string resp);

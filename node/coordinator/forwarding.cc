@@ -81,9 +81,8 @@ void Coordinator::on_link_broken(Turn& turn, NodeIndex peer) {
     if (request->command.repeatable()) {
       forward_again(turn, n);
     } else {
-      fail(turn, *request,
-           {Error::Kind::kTimeout, "the connection to the home that coordinates broke; the write may still happen"});
-      done(*request);
+      abort(turn, *request,
+            {Error::Kind::kTimeout, "the connection to the home that coordinates broke; the write may still happen"});
     }
   }
 }

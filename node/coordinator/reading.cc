@@ -2,6 +2,7 @@
 #include "node/coordinator/coordinator.h"
 
 #include <algorithm>
+#include <span>
 
 namespace node {
 
@@ -9,22 +10,26 @@ void Coordinator::begin_read(Turn& turn, Request& request) {
   request.state = State::kReading;
   if (refuse_if_unavailable(turn, request, request.quorum.r, "R")) return;
   start_hint_timeout(turn, request);
-  const Placement& placement = placement_of(request);
-  std::vector<NodeIndex> targets;
-  for (size_t i = 0; i < placement.homes; ++i) {
-    bool skip = fallbacks_count(request) && !replica_.up(placement.preference_list[i], turn.now);
-    if (!skip) targets.push_back(placement.preference_list[i]);
-  }
-  request.asked = targets;
-  request.answers.reserve(targets.size());
-  while (fallbacks_count(request) && request.asked.size() < placement.homes) {
-    NodeIndex fallback = free_fallback(request, turn.now);
-    if (fallback == Ring::kNobody) break;
-    request.asked.push_back(fallback);
-    targets.push_back(fallback);
-  }
+  request.answers.reserve(placement_of(request).homes);
+  std::vector<NodeIndex> targets = add_targets(request, turn.now);
   hooks.narrow_read(turn, request, targets);
   ask(turn, request, std::move(targets));
+}
+
+// Adds the nodes that the read should ask now to `asked`, and returns them. A strict read asks all homes. A sloppy read
+// asks the first N nodes of the preference list that are up.
+std::vector<NodeIndex> Coordinator::add_targets(Request& request, Instant now) const {
+  const Placement& placement = placement_of(request);
+  std::vector<NodeIndex> targets;
+  targets.reserve(placement.homes);
+  size_t wanted = placement.homes;
+  for (const NodeIndex node : placement.preference_list) {
+    if (fallbacks_count(request) && !replica_.up(node, now)) continue;
+    if (!request.asked_node(node)) targets.push_back(node);
+    if (--wanted == 0) break;
+  }
+  request.asked.insert(request.asked.end(), targets.begin(), targets.end());
+  return targets;
 }
 
 void Coordinator::ask(Turn& turn, Request& request, std::vector<NodeIndex> nodes) {
@@ -40,13 +45,16 @@ void Coordinator::ask(Turn& turn, Request& request, std::vector<NodeIndex> nodes
   take_answer(turn, request, replica_.self(), replica_.shown(request.key, read));
 }
 
-void Coordinator::on_witness(Turn& turn, NodeIndex member) {
-  if (std::erase(replica_.guard.silent_witnesses, member) == 0) return;
-  const NodeIndex self = replica_.self();
+void Coordinator::continue_reads(Turn& turn, NodeIndex again) {
   for (const uint64_t n : requests_.numbers()) {
     Request* request = find(n);
     if (request == nullptr || request->state != State::kReading) continue;
-    if (request->asked_node(self) && !request->answered_by(self)) ask(turn, *request, {self});
+    const bool repeats = request->asked_node(again) && !request->answered_by(again);
+    std::vector<NodeIndex> targets =
+        fallbacks_count(*request) ? add_targets(*request, turn.now) : std::vector<NodeIndex>();
+    if (repeats) targets.push_back(again);
+    if (!targets.empty()) ask(turn, *request, std::move(targets));
+    if (find(n) != nullptr && request->state == State::kReading) use_answers(turn, *request);
   }
 }
 
@@ -58,9 +66,26 @@ void Coordinator::on_read_reply(Turn& turn, NodeIndex from, const RequestId& id,
 }
 
 void Coordinator::take_answer(Turn& turn, Request& request, NodeIndex node, std::string record) {
-  if (!request.take(node, std::move(record))) return;
+  if (request.take(node, std::move(record))) use_answers(turn, request);
+}
+
+// A fallback holds at most the latest writes of a key, and usually nothing. So it completes a quorum only if no further
+// home can answer.
+bool Coordinator::has_read_quorum(Request& request, Instant now) const {
+  const Placement& placement = placement_of(request);
+  request.down.clear();
+  if (request.enough_answers(placement)) return true;
+  for (const NodeIndex home : std::span(placement.preference_list).first(placement.homes)) {
+    if (request.answered_by(home)) continue;
+    if (!replica_.liveness.down(home, now)) return false;
+    request.down.push_back(home);
+  }
+  return request.enough_answers(placement);
+}
+
+void Coordinator::use_answers(Turn& turn, Request& request) {
   if (request.state == State::kReading) {
-    if (!request.enough_answers(placement_of(request))) return;
+    if (!has_read_quorum(request, turn.now)) return;
     if (!request.command.is_read()) return apply(turn, request, &request.merged);
     prepare_reply(turn, request);
   }

@@ -4,6 +4,7 @@
 #include <cassert>
 
 #include "node/base/contains.h"
+#include "node/replica/operations.h"
 
 namespace node {
 
@@ -19,13 +20,9 @@ std::string in_form_for(const Asker& asker, std::string reply) {
 
 bool Request::asked_node(NodeIndex node) const { return contains(asked, node); }
 
-bool Request::answered_by(NodeIndex node) const {
-  return std::any_of(answers.begin(), answers.end(), [&](const Answer& answer) { return answer.node == node; });
-}
+bool Request::answered_by(NodeIndex node) const { return std::ranges::count(answers, node, &Answer::node) > 0; }
 
-bool Request::has_copy_for(NodeIndex home) const {
-  return std::any_of(copies.begin(), copies.end(), [&](const Copy& copy) { return copy.home == home; });
-}
+bool Request::has_copy_for(NodeIndex home) const { return std::ranges::count(copies, home, &Copy::home) > 0; }
 
 bool Request::has_acknowledged(NodeIndex home) const {
   return std::any_of(copies.begin(), copies.end(),
@@ -35,15 +32,12 @@ bool Request::has_acknowledged(NodeIndex home) const {
 std::vector<NodeIndex> Request::unacknowledged_homes() const {
   std::vector<NodeIndex> homes;
   for (const Copy& copy : copies) {
-    bool listed = std::find(homes.begin(), homes.end(), copy.home) != homes.end();
-    if (!listed && !has_acknowledged(copy.home)) homes.push_back(copy.home);
+    if (!contains(homes, copy.home) && !has_acknowledged(copy.home)) homes.push_back(copy.home);
   }
   return homes;
 }
 
-bool Request::holds_copy(NodeIndex node) const {
-  return std::any_of(copies.begin(), copies.end(), [&](const Copy& copy) { return copy.holder == node; });
-}
+bool Request::holds_copy(NodeIndex node) const { return std::ranges::count(copies, node, &Copy::holder) > 0; }
 
 template <typename Counts>
 size_t Request::holders(Counts for_home) const {
@@ -68,7 +62,8 @@ template <typename Counts>
 bool Request::has_read_quorum(const Placement& placement, Counts counts) const {
   for (size_t set = 0; set < placement.owners.size(); ++set) {
     const auto count = std::count_if(answers.begin(), answers.end(), [&](const Answer& answer) {
-      return counts(answer.node) && (contains(placement.owners[set], answer.node) || !placement.is_home(answer.node));
+      const bool stands_in = !down.empty() && !placement.is_home(answer.node);
+      return counts(answer.node) && (stands_in || contains(placement.owners[set], answer.node));
     });
     if (static_cast<size_t>(count) < placement.needed(set, quorum.r, false)) return false;
   }
@@ -95,7 +90,11 @@ bool Request::take(NodeIndex node, std::string record) {
   assert(!answered_by(node) && "a node counts only once towards R");
   // Usually all answers are equal, so only the first has to be decoded.
   const bool known = !answers.empty() && answers.front().record == record;
-  if (!known && !record.empty()) {
+  if (command.kind == Command::Kind::kSismember && agreed && !known) {
+    // One member is enough for the reply, but a merge with a different answer needs them all.
+    merged = answers.empty() ? decode_for(command, record, Merge::kObservedRemove) : Record::decoded(answers[0].record);
+  }
+  if (!known && !record.empty() && (merged.empty() || !answers.empty())) {
     Record decoded;
     if (!Record::decode(record, decoded)) return false;
     if (merged.empty()) {

@@ -76,6 +76,8 @@ struct Request {
 
   std::vector<NodeIndex> asked;  // the nodes that a read was sent to
   std::vector<Answer> answers;
+  // The homes that have not answered, if all of them are known to be down. Only then do fallbacks count towards R.
+  std::vector<NodeIndex> down;
   Record merged;       // the merge of the answers
   bool agreed = true;  // all answers were equal
   // If set, read repair is skipped, because this node's own answer could resurrect deleted data (replica/read_guard.h).
@@ -95,8 +97,8 @@ struct Request {
   // The number of distinct nodes that count towards W.
   size_t acknowledgements() const;
   // Whether a quorum has been reached. During a membership change, the key's old and new replica sets each need their
-  // own quorum. In a read, a fallback node counts towards both sets. In a write, it counts only towards the sets that
-  // contain the replica that it stands in for.
+  // own quorum. In a read, a fallback that counts does so for both sets. In a write, it counts only towards the sets
+  // that contain the replica that it stands in for.
   bool enough_answers(const Placement& placement) const;
   bool enough_repaired(const Placement& placement) const;  // leaves out the nodes whose repair is not acknowledged
   bool enough_acknowledgements(const Placement& placement, size_t needed) const;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <span>
 
 namespace node {
 
@@ -19,20 +20,17 @@ void Coordinator::begin_write(Turn& turn, Request& request, const Words& words) 
   // Refuse the write while this node is recovering from a lost disk. The node has forgotten the tags (logical
   // timestamps) of earlier writes. It would give a retried write a new tag, and that write would take effect twice.
   if (has_one_home(request) && !replica_.guard.complete) {
-    fail(turn, request, {Error::Kind::kUnavailable, "this node is filling its lost disk again"});
-    done(request);
-    return;
+    return abort(turn, request, {Error::Kind::kUnavailable, "this node is filling its lost disk again"});
   }
   NodeIndex home = ours ? best_coordinator(request, turn.now) : Ring::kNobody;
   hooks.skip_forwarding(request, home);
   if (home != Ring::kNobody && home != replica_.self()) return forward(turn, request, home, words);
   if (!may_coordinate(request, replica_.self()) && (ours || lin) && !fallbacks_count(request)) {
-    fail(turn, request,
-         {Error::Kind::kUnavailable,
-          has_one_home(request) ? "the home that coordinates this session's writes of the key cannot be reached"
-                                : "none of the key's " + std::to_string(placement.homes) + " homes can be reached"});
-    done(request);
-    return;
+    return abort(
+        turn, request,
+        {Error::Kind::kUnavailable,
+         has_one_home(request) ? "the home that coordinates this session's writes of the key cannot be reached"
+                               : "none of the key's " + std::to_string(placement.homes) + " homes can be reached"});
   }
   if (refuse_if_unavailable(turn, request, needed_writes(request), "W")) return;
   if (request.command.reads_first()) {
@@ -48,7 +46,8 @@ Coordinating Coordinator::coordinating(Turn& turn, const std::string& key, const
                   {},
                   turn.wall.count(),
                   replica_.options().merge,
-                  replica_.table().epoch};
+                  replica_.table().epoch,
+                  replica_.options().reap_after};
   if (const Tally* tally = local.find(replica_.incarnation())) by.tally = *tally;
   by.next_n = std::max(by.next_n, replica_.reaped_dots() + 1);
   auto past = own_past_.find(key);
@@ -78,27 +77,22 @@ void Coordinator::apply(Turn& turn, Request& request, const Record* seen) {
   assert(!local.context.contains(Dot{by.actor, by.next_n}) && "a dot is never reused");
   Result<Applied> applied = apply_write(request.command, local, seen == nullptr ? local : *seen, by);
   hooks.spoil_write(request.command, local, seen, by, applied);
-  if (!applied) {
-    fail(turn, request, applied.error());
-    done(request);
-    return;
-  }
+  if (!applied) return abort(turn, request, applied.error());
   if (applied->many_siblings) ++replica_.counters.many_siblings;
   request.copies.reserve(placement_of(request).homes);
   const Record& delta = applied->delta;
   request.delta = delta.encode();
   request.reply = std::move(applied->reply);
+  std::string().swap(request.command.value);  // the delta has it
   if (hooks.takes_over_write(turn, request, delta)) return;
   request.state = State::kPersisting;
   if (is_home(request, replica_.self())) {
     note_own_copy(request, replica_.self(), *replica_.merge(turn, request.key, request.delta));
   } else {
     if (!keep_own_hint(turn, request, placement_of(request).preference_list.front())) {
-      fail(turn, request,
-           {Error::Kind::kUnavailable, "no home can be reached and the store of hints is full (" +
-                                           std::to_string(replica_.options().max_hint_bytes) + " bytes)"});
-      done(request);
-      return;
+      return abort(turn, request,
+                   {Error::Kind::kUnavailable, "no home can be reached and the store of hints is full (" +
+                                                   std::to_string(replica_.options().max_hint_bytes) + " bytes)"});
     }
     // Call remember() only after the hint has been stored. Otherwise an increment that failed because its hint was
     // refused would still be included in this node's later counter totals.
@@ -175,10 +169,9 @@ void Coordinator::hint_for(Turn& turn, Request& request, NodeIndex home) {
   hand_to(turn, request, fallback, home);
 }
 
-void Coordinator::on_write_reply(Turn& turn, NodeIndex from, const RequestId& id, bool refused) {
-  if (id.incarnation != replica_.request_incarnation()) return;
-  Request* request = find(id.n);
-  if (request == nullptr || refused) return;
+void Coordinator::on_written(Turn& turn, NodeIndex from, uint64_t n) {
+  Request* request = find(n);
+  if (request == nullptr) return;
   for (Request::Copy& copy : request->copies) {
     if (copy.holder == from) copy.acknowledged = true;
   }
@@ -190,10 +183,15 @@ void Coordinator::maybe_acknowledge(Turn& turn, Request& request) {
   const Placement& placement = placement_of(request);
   if (request.state == State::kReplicating && request.enough_acknowledgements(placement, needed_writes(request))) {
     succeed(turn, request);
+    if (!keeps_hints(request)) return done(request);  // there is nothing to do for a home that misses the write
+    for (const NodeIndex home : std::span(placement.preference_list).first(placement.homes)) {
+      // In strict mode it was sent to homes that are down too. Their hints need not wait for the hint timeout.
+      if (!fallbacks_count(request) && !replica_.up(home, turn.now) && !request.has_acknowledged(home))
+        hint_for(turn, request, home);
+    }
   }
-  bool all = std::all_of(placement.preference_list.begin(),
-                         placement.preference_list.begin() + static_cast<std::ptrdiff_t>(placement.homes),
-                         [&](NodeIndex home) { return request.has_acknowledged(home); });
+  const auto has_it = [&](NodeIndex home) { return request.has_acknowledged(home); };
+  const bool all = std::ranges::all_of(std::span(placement.preference_list).first(placement.homes), has_it);
   if (all && request.state == State::kAnswered) done(request);
 }
 

@@ -1,16 +1,21 @@
 // Hinted handoff (Dynamo §4.6): delivers the writes that this node keeps for unreachable homes, once they are back. A
 // hint is a delta, so delivering it twice or late does no harm. It is dropped only after its home has it on disk, and
-// only if no write was merged into it meanwhile.
+// only if no write was merged into it meanwhile. After a membership change, hints for former homes are readdressed.
 //
-// After a membership change, hints for former homes are readdressed to the current homes.
+// All other records that this node pushes in the background go the same way: misplaced records become hints
+// (misplaced.h), and anti-entropy queues its repairs here. Each peer has one batch in flight (replica/window.h).
+//
+// A timeout cannot tell a lost batch from a slow one, so it sends only a probe: an empty write, which travels behind
+// the batch. Hints that are still unacknowledged when the probe is answered were lost, and are sent again.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "node/replica/replica.h"
+#include "node/replica/window.h"
 
 namespace node {
 
@@ -18,38 +23,43 @@ class Handoff {
  public:
   explicit Handoff(Replica& replica) : replica_(replica) {}
 
-  // Forgets all hint deliveries in flight, so that their acknowledgements are ignored and the hints are kept. The
-  // reason: in the new epoch, the receiver of a hint may be leaving the cluster. If it has already handed over its data
-  // when the hint arrives, the hint would be lost.
+  // Forgets the batches in flight, so that their hints are kept. Their receiver may be leaving in the new epoch, and
+  // may have handed its data over before they arrive.
   void begin_epoch();
-  // Offers hints to the homes that are up. Called every handoff_interval, and when a home comes back.
-  void deliver(Turn& turn);
-  // Redirects hints whose target is leaving or no longer replicates the key. Each remaining replica of the key gets a
-  // copy of the hint. Called every handoff_interval, but acts only once per epoch, after all writes of the previous
-  // epoch are on disk.
-  void readdress(Turn& turn);
-  // Handles a home's acknowledgement. Returns false if `id` does not belong to a hint delivery.
-  bool delivered(Turn& turn, const RequestId& id);
+  void tick(Turn& turn);  // every handoff_interval, and when a home comes back
+  // Handles an acknowledgement. Returns false if `id` does not belong to a batch.
+  bool on_written(Turn& turn, const RequestId& id);
   size_t under_way() const { return flights_.size(); }
 
+  // For anti-entropy. After flush(), the peer is busy until it has received the queued records and all earlier
+  // messages.
+  void queue(NodeIndex to, std::string_view storage_key) { peers_[to].queued.emplace_back(storage_key); }
+  void flush(Turn& turn, NodeIndex to) { send_batch(turn, to, true); }
+  bool is_busy(NodeIndex peer) { return peers_[peer].last > 0 || !peers_[peer].queued.empty(); }
+
  private:
-  struct Flight {
-    std::string hint_key;
-    uint64_t digest = 0;
-    Instant sent{0};
-    NodeIndex home = Directory::kNobody;
+  struct Peer {
+    Window window = {};
+    std::deque<std::string> queued = {};  // the storage keys of the records that anti-entropy wants to send
+    uint64_t last = 0;                    // the number of the last write of the batch in flight; 0: there is none
+    RequestId probe = {};                 // the same for all probes of a batch
+    Instant probe_due{0};
+    bool is_full = false;
   };
-  void deliver_to(Turn& turn, NodeIndex home);
-  bool offer(Turn& turn, const Tree::Item& hint, NodeIndex to);
-  void readdress_hint(Turn& turn, const std::string& hint_key);
-  std::vector<NodeIndex> remaining_homes(Slot slot) const;  // the slot's homes that remain members
+  struct Flight {
+    NodeIndex home = Directory::kNobody;
+    std::string hint_key = {};  // empty for a probe
+    uint64_t digest = 0;
+  };
+  void send_batch(Turn& turn, NodeIndex to, bool even_if_empty = false);
+  void send_hint(Turn& turn, NodeIndex to, const Tree::Item& hint);
+  void send_probe(Turn& turn, NodeIndex to);
+  void readdress(Turn& turn);
 
   Replica& replica_;
-  std::map<uint64_t, Flight> flights_;       // the hint deliveries in flight, keyed by request id
-  std::map<std::string, uint64_t> by_hint_;  // the request id of each hint in flight, keyed by the hint's key
-  std::map<NodeIndex, Instant> takes_hints_until_;
-  // The journal sequence number of the last write under the previous routing table. readdress() waits until that write
-  // is on disk, and then sets this field to nullopt.
+  std::map<NodeIndex, Peer> peers_;
+  std::map<uint64_t, Flight> flights_;  // by the number of the request
+  // The journal number of the last write under the previous routing table. readdress() acts once that is on disk.
   std::optional<uint64_t> last_of_before_;
 };
 

@@ -27,9 +27,11 @@ bool Liveness::link(NodeIndex peer, bool linked) { return std::exchange(peers_[p
 
 void Liveness::tick(Instant now, Duration late) {
   for (Peer& peer : peers_) {
+    peer.watched = std::min(peer.watched, now - late);
     if (late >= suspect_after_ / 2) {
       peer.heard += late;
       peer.reached += late;
+      peer.watched += late;
     }
     const bool is_up = lately_reached(peer, now);
     suspicions_ += peer.was_up && !is_up;

@@ -20,13 +20,13 @@ namespace node {
 class Liveness {
  public:
   Liveness(Duration suspect_after, Instant now) : suspect_after_(suspect_after), started_(now) {}
-  // Makes room for `nodes` nodes. A new peer counts as down until it confirms that it receives our heartbeats.
+  // Makes room for `nodes` nodes. A new peer is not up until it confirms that it receives our heartbeats.
   void grow(size_t nodes, NodeIndex self);
   // Sets the extra time to allow between two heartbeats from the same peer. Large clusters need it, because there each
   // node sends heartbeats to only a few peers at a time, in rotation.
   void take_turns(Duration between) { between_turns_ = between; }
 
-  // Resets all peers to down. Called when the node has loaded its data and starts to receive messages.
+  // Marks all peers as silent. Called when the node has loaded its data and starts to receive messages.
   void begin(Instant now);
 
   // Records a heartbeat from `peer`. `hears_us` says whether the peer receives our heartbeats; if not, the peer stays
@@ -61,6 +61,9 @@ class Liveness {
     return peer == self_ ? Duration{0} : now - peers_[peer].met;
   }
   bool up(NodeIndex peer, Instant now) const { return peer == self_ || lately_reached(peers_[peer], now); }
+  // Whether the peer is known to be down: this node has listened for it for a whole timeout. A node that has just
+  // started knows that of nobody.
+  bool down(NodeIndex peer, Instant now) const { return !up(peer, now) && now - timeout() >= peers_[peer].watched; }
   bool stalled(NodeIndex node) const { return peers_[node].stalled; }
   void set_stalled(NodeIndex node, bool stalled) { peers_[node].stalled = stalled; }
 
@@ -72,11 +75,12 @@ class Liveness {
 
  private:
   struct Peer {
-    Instant heard{0};     // when the peer's last heartbeat arrived
-    Instant met{0};       // when the peer last confirmed that it receives our heartbeats
-    Instant reached{0};   // `met` plus the time for which this process has been paused since then
-    Instant vouched{0};   // when another node last reported receiving this peer's heartbeats
-    bool was_up = false;  // whether the peer was up at the last tick
+    Instant heard{0};                  // when the peer's last heartbeat arrived
+    Instant met{0};                    // when the peer last confirmed that it receives our heartbeats
+    Instant reached{0};                // `met` plus the time for which this process has been paused since then
+    Instant vouched{0};                // when another node last reported receiving this peer's heartbeats
+    Instant watched = Instant::max();  // the first tick at which this node knew of the peer, moved on like `reached`
+    bool was_up = false;               // whether the peer was up at the last tick
     bool linked = true;
     bool stalled = false;
   };

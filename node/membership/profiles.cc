@@ -25,7 +25,7 @@ bool differs(uint64_t now, uint64_t told) {
 void Profiles::begin(WallTime wall, std::string second_address) {
   Profile& me = all_[name_];
   me.name = name_;
-  me.generation = static_cast<uint64_t>(std::max<WallTime::rep>(wall.count(), 1));
+  me.generation = static_cast<uint64_t>(std::max<int64_t>(wall / std::chrono::milliseconds(1), 1));
   me.version = 1;
   me.second_address = std::move(second_address);
 }

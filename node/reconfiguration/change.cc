@@ -30,8 +30,8 @@ Step change_to(RoutingTable table) {
 // Returns an error text if fewer than N members would remain without `name`; otherwise an empty string.
 std::string too_few(const RoutingTable& table, const std::string& name, const char* what) {
   const size_t left = table.count_after() - 1;
-  const int replicas = table.quorums().n;
-  if (left >= static_cast<size_t>(replicas)) return "";
+  const size_t replicas = std::min(static_cast<size_t>(table.quorums().n), left + 1);
+  if (left >= replicas) return "";
   return "without " + name + " " + std::to_string(left) +
          " members would be left, fewer than N=" + std::to_string(replicas) + ": let another node " + what;
 }

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "node/base/contains.h"
-#include "node/base/hash.h"
 
 namespace node {
 
@@ -17,13 +16,6 @@ constexpr Duration kGrowInterval = std::chrono::seconds(1);
 constexpr Duration kTellInterval = std::chrono::seconds(1);
 // The interval between Hello messages to a peer that already knows our disk's current age counter.
 constexpr Duration kRepeatInterval = std::chrono::seconds(10);
-
-uint64_t hash_of(const RoutingTable& table) {
-  std::string bytes;
-  Writer writer(bytes);
-  table.encode(writer);
-  return hash64(bytes);
-}
 
 // Describes N, the ring and the members as text, for comparing nodes' initial settings. Empty after epoch 1.
 std::string settings_of(const RoutingTable& table) {
@@ -57,19 +49,19 @@ bool Introductions::load(const std::string& key, const std::string& value) {
 void Introductions::begin(Turn& turn) {
   age_ = age_on_disk_ = found_age_;
   found_disk_ = voters_.disk();
-  if (found_age_ > 0) {
-    replica_.guard.silent_witnesses = replica_.others();
-    old_image_.begin(turn);
-  }
+  if (found_age_ > 0) old_image_.begin(turn);
   // Increment the disk's age counter at every start. If the disk is later restored from an older backup, peers see that
   // the counter went down. This matters because the backup lacks the Paxos votes that this node casts from now on.
   grow(turn);
 }
 
 void Introductions::begin_epoch(Turn&) {
-  digest_ = hash_of(replica_.table());
+  digest_ = replica_.table().digest();
   settings_ = settings_of(replica_.table());
   for (Other& one : others_) one.told = kNever, one.differs = false;
+  // An old disk image has an old routing table, so the members of every later table are witnesses too.
+  std::vector<NodeIndex>& silent = replica_.guard.silent_witnesses = replica_.others();
+  std::erase_if(silent, [this](NodeIndex node) { return found_age_ == 0 || other(node).introduced; });
   alone_.clear();
   refused_.clear();
 }
@@ -88,10 +80,6 @@ Introductions::Other& Introductions::other(NodeIndex node) {
 void Introductions::meet(Turn& turn, NodeIndex node) {
   other(node).knows_us = false;
   tell(turn, node);
-}
-
-bool Introductions::may_never_greet(uint64_t epoch) const {
-  return replica_.table().cluster.is_null() && epoch <= replica_.table().epoch;
 }
 
 bool Introductions::met(Turn& turn, NodeIndex node) {
@@ -134,7 +122,7 @@ void Introductions::grow(Turn& turn) {
   std::string bytes;
   Writer w(bytes);
   w.u64(++age_);
-  w.u64(static_cast<uint64_t>(std::max<WallTime::rep>(turn.wall.count(), 0)));
+  w.u64(static_cast<uint64_t>(std::max<int64_t>(turn.wall_ms(), 0)));
   being_written_ = replica_.journal.write(turn, replica_.timers, Table::kState, kAgeKey, bytes);
   changes_ = replica_.journal.changes();
   grown_ = turn.now;

@@ -1,7 +1,4 @@
-// The Hello exchange (wire/message.h), which answers four questions about this node and its peers.
-//
-// Do all members run the current version? Only the current version sends Hello. Tables with a cluster name, which
-// version 0.1.0 cannot read, are written only after every member has sent one.
+// The Hello exchange (wire/message.h), which answers three questions about this node and its peers.
 //
 // Were all members started with the same settings? Each node derives the first routing table from its own settings. A
 // node whose table differs from most others refuses clients' requests.
@@ -13,7 +10,7 @@
 // would have forgotten its votes. To detect this, each disk has an age, a counter that grows as the disk is written.
 // The node announces each age once it is on disk, and the peers store it. A disk that starts with a lower age than a
 // peer remembers is an old image. It gets a new name, like a lost disk (reconfiguration/voters.h), and the node
-// recovers (antientropy/recovery.h, antientropy/old_image.h).
+// recovers (transfer.h, old_image.h).
 //
 // The age grows at most once per second, so an image that is less than a second old may go undetected.
 #pragma once
@@ -23,7 +20,7 @@
 #include <string>
 #include <vector>
 
-#include "node/antientropy/old_image.h"
+#include "node/reconfiguration/old_image.h"
 #include "node/reconfiguration/voters.h"
 #include "node/replica/replica.h"
 
@@ -46,10 +43,6 @@ class Introductions {
   // false. Send the peer no data from our disk while the result is false, because the peer's Hello may reveal that our
   // disk was rolled back.
   bool met(Turn& turn, NodeIndex other);
-  // Whether a peer at `epoch` may be running an old version that never sends Hello. The routing table gets a cluster
-  // name only after all members have upgraded, so a table with a name rules this out. Returns false if our table has a
-  // name, or if the peer's table is newer and so might have one.
-  bool may_never_greet(uint64_t epoch) const;
   void on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello);
 
   void on_refusal(const std::string& why, Instant now);

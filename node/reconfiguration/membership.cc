@@ -7,6 +7,7 @@
 #include "node/base/joined.h"
 #include "node/ring/rebalance.h"
 #include "node/wire/command.h"
+#include "node/wire/replies.h"
 #include "node/wire/resp.h"
 
 namespace node {
@@ -25,12 +26,6 @@ constexpr int64_t kRangesAtOnce = 16;  // default number of ranges for ADMIN REB
 constexpr const char* kUsage =
     "ADMIN JOIN name ip:port [REPLACE name], ADMIN LEAVE [name], ADMIN REMOVE name, ADMIN REBALANCE [ranges], "
     "ADMIN QUORUMS n r w, ADMIN STATUS";
-
-std::string refusal_reply(Error::Kind kind, std::string text) {
-  std::string resp;
-  resp::error(resp, to_line(Error{kind, std::move(text)}));
-  return resp;
-}
 
 // Whether the cluster may have grown from this member alone. Nodes that join are appended to the list of members.
 bool may_have_been_founded_by(const RoutingTable& table, const std::string& name) {
@@ -53,6 +48,11 @@ void Membership::begin_epoch(Turn& turn) {
   for (const Member& member : replica_.table().members) {
     const NodeIndex node = replica_.nodes().index(member.name);
     if (member.state == Member::State::kJoining && node != replica_.self()) tell_table(turn, node);
+  }
+  if (is_before_its_cluster()) {
+    introductions.refuse_clients(turn,
+                                 "this node was started with --join, but its disk knows no other member: it waits "
+                                 "until a member reaches it. To join as a new node, start it with an empty disk");
   }
   advance_changes(turn);
 }
@@ -86,9 +86,15 @@ void Membership::return_to_cluster(Turn& turn, const RoutingTable& table) {
   replica_.adopt(turn, table);
 }
 
+// Whether the disk must be from a time before the cluster grew, or from another cluster.
+bool Membership::is_before_its_cluster() const {
+  return replica_.table().members.size() == 1 && !replica_.options().join.empty();
+}
+
 // Until the members of such a cluster have had time to connect, the node agrees on no table of its own.
 bool Membership::awaits_members(Instant now) const {
-  return replica_.is_lone_founder() && now - replica_.counters.since < replica_.options().await_members;
+  return is_before_its_cluster() ||
+         (replica_.table().members.size() == 1 && now - replica_.counters.since < replica_.options().await_members);
 }
 
 void Membership::on_link_up(Turn& turn, NodeIndex peer) {
@@ -236,7 +242,7 @@ void Membership::refresh_links(Turn& turn) {
 
 bool Membership::done(Instant now) const {
   if (!transfer_.done(now)) return false;
-  return !replica_.leaving() || (replica_.hints.empty() && misplaced_.slots() == 0);
+  return !replica_.leaving() || (replica_.hints.empty() && replica_.misplaced_slots().empty());
 }
 
 // Whether all members that take part in the change have reported that they are done.
@@ -366,19 +372,19 @@ void Membership::advance_changes(Turn& turn) {
     replica_.hooks.finish_join_early(turn, replica_, paxos, request->change, step);
     std::string resp;
     if (step.kind == Step::Kind::kDone) {
-      resp::status(resp, "OK");
+      resp = ok_reply();
       // A member that asks to join again has lost its disk or missed the new routing table, so send the table to that
       // member.
       const NodeIndex node = replica_.nodes().index(request->change.name);
       if (!request->asker && node != Directory::kNobody) tell_table(turn, node);
     } else if (step.kind == Step::Kind::kRefused) {
       if (!request->asker) refuse(turn, request->change.name + ": " + step.text);
-      resp = refusal_reply(Error::Kind::kBadRequest, step.text);
+      resp = error_reply(step.text);
     } else if (turn.now >= request->until) {
       const std::string under_way = describe_change(replica_.table());
-      resp = refusal_reply(Error::Kind::kTimeout,
-                           "it may still come to pass that " + describe(request->change) + "; " +
-                               (under_way.empty() ? "no majority of the members has agreed" : "now " + under_way));
+      resp = error_reply(Error{Error::Kind::kTimeout,
+                               "it may still come to pass that " + describe(request->change) + "; " +
+                                   (under_way.empty() ? "no majority of the members has agreed" : "now " + under_way)});
     }
     if (resp.empty()) {
       ++request;
@@ -395,26 +401,18 @@ void Membership::command(Turn& turn, ClientId client, uint64_t ticket, const Wor
   const size_t count = words.size();
   Change change;
   if (what == "JOIN" && (count == 4 || (count == 6 && to_upper(words[4]) == "REPLACE"))) {
-    if (const auto good = good_name(words[2]); !good) {
-      return answer(refusal_reply(Error::Kind::kBadRequest, good.error()));
-    }
-    if (words[3].find(':') == std::string::npos) {
-      return answer(refusal_reply(Error::Kind::kBadRequest, "'" + words[3] + "' is not ip:port"));
-    }
+    if (const auto good = good_name(words[2]); !good) return answer(error_reply(good.error()));
+    if (words[3].find(':') == std::string::npos) return answer(error_reply("'" + words[3] + "' is not ip:port"));
     change = {Change::Kind::kJoin, words[2], words[3], count == 6 ? words[5] : ""};
     const Member* member = replica_.table().find(words[2]);
     change.moved = member != nullptr && member->after() && !replica_.up(replica_.nodes().index(words[2]), turn.now);
-    if (std::string why = why_not(change, turn.now); !why.empty()) {
-      return answer(refusal_reply(Error::Kind::kBadRequest, std::move(why)));
-    }
+    if (std::string why = why_not(change, turn.now); !why.empty()) return answer(error_reply(std::move(why)));
   } else if (what == "LEAVE" && count <= 3) {
     change = {Change::Kind::kLeave, count == 3 ? words[2] : replica_.name(replica_.self()), "", ""};
   } else if (what == "REMOVE" && count == 3) {
     change = {Change::Kind::kRemove, words[2], "", ""};
-    if (can_hand_over(words[2], turn.now)) {
-      return answer(refusal_reply(Error::Kind::kBadRequest,
-                                  words[2] + " is up: ADMIN LEAVE " + words[2] + " lets it hand its data over first"));
-    }
+    if (can_hand_over(words[2], turn.now))
+      return answer(error_reply(words[2] + " is up: ADMIN LEAVE " + words[2] + " lets it hand its data over first"));
   } else if (what == "QUORUMS" && count == 5) {
     const auto number = [&](size_t word) {
       return static_cast<int>(std::clamp<int64_t>(parse_integer(words[word]).value_or(0), 0, kSlots));
@@ -424,18 +422,16 @@ void Membership::command(Turn& turn, ClientId client, uint64_t ticket, const Wor
   } else if (what == "REBALANCE" && count <= 3) {
     const std::optional<int64_t> most = count == 3 ? parse_integer(words[2]) : kRangesAtOnce;
     if (!most || *most < 1 || *most > kSlots) {
-      return answer(
-          refusal_reply(Error::Kind::kBadRequest, "ADMIN REBALANCE moves 1 to " + std::to_string(kSlots) + " ranges"));
+      return answer(error_reply("ADMIN REBALANCE moves 1 to " + std::to_string(kSlots) + " ranges"));
     }
     change.kind = Change::Kind::kMove;
     change.points = rebalanced(replica_.table(), busy(), static_cast<size_t>(*most));
     change.epoch = replica_.table().epoch;
   } else {
-    return answer(refusal_reply(Error::Kind::kBadRequest, kUsage));
+    return answer(error_reply(kUsage));
   }
-  if (!replica_.member()) {
-    return answer(refusal_reply(Error::Kind::kUnavailable, "this node is no member of a cluster"));
-  }
+  if (!replica_.member())
+    return answer(error_reply(Error{Error::Kind::kUnavailable, "this node is no member of a cluster"}));
   pending_.push_back({std::move(change), std::pair(client, ticket), turn.now + kCommandTimeout});
   advance_changes(turn);
 }
@@ -493,7 +489,7 @@ std::string Membership::status(Instant now) const {
                       {"done", done(now) ? "yes" : "no"},
                       {"votes", voters.votes() ? "yes" : "no"},
                       {"slots-to-fetch", std::to_string(transfer_.slots_left())},
-                      {"slots-to-drop", std::to_string(misplaced_.slots())},
+                      {"slots-to-drop", std::to_string(replica_.misplaced_slots().size())},
                       {"digest", replica_.table_digest()},
                       {"cluster", table.cluster.to_string()},
                       {"waits-for", waits_for(now)}});

@@ -5,7 +5,7 @@
 //   2. The new owners fetch what they lack (transfer.h), and leaving members deliver their hints. Each reports in its
 //      heartbeats when it is done.
 //   3. When all are done, the members agree on a table with only the new owners. The old owners drop their copies once
-//      the new ones have them (misplaced.h).
+//      the new ones have them (handoff/misplaced.h).
 //
 // Any member can drive a change. It keeps proposing until the table reflects the change, or the change is impossible.
 // So concurrent changes happen one after the other. A member is never removed because of a timeout.
@@ -23,7 +23,6 @@
 
 #include "node/reconfiguration/change.h"
 #include "node/reconfiguration/introductions.h"
-#include "node/reconfiguration/misplaced.h"
 #include "node/reconfiguration/paxos.h"
 #include "node/reconfiguration/transfer.h"
 #include "node/reconfiguration/voters.h"
@@ -32,13 +31,12 @@ namespace node {
 
 class Membership {
  public:
-  Membership(Replica& replica, Transfer& transfer, MisplacedRecords& misplaced, OldImage& old_image)
+  Membership(Replica& replica, Transfer& transfer, OldImage& old_image)
       : voters(replica),
         paxos(replica, voters),
         introductions(replica, voters, old_image),
         replica_(replica),
-        transfer_(transfer),
-        misplaced_(misplaced) {}
+        transfer_(transfer) {}
 
   // Called at start-up, and after each new table is installed.
   void begin_epoch(Turn& turn);
@@ -66,7 +64,6 @@ class Membership {
   // The reply to ADMIN STATUS, encoded.
   std::string status(Instant now) const;
   size_t slots_to_fetch() const { return transfer_.slots_left(); }
-  size_t slots_to_drop() const { return misplaced_.slots(); }
 
   Voters voters;
   Paxos paxos;
@@ -86,6 +83,7 @@ class Membership {
   bool proposes_for_all(Instant now) const;
   bool can_hand_over(const std::string& name, Instant now) const;
   void return_to_cluster(Turn& turn, const RoutingTable& table);
+  bool is_before_its_cluster() const;
   bool awaits_members(Instant now) const;
   void advance_changes(Turn& turn);
   void maintain_votes(Turn& turn);
@@ -104,7 +102,6 @@ class Membership {
 
   Replica& replica_;
   Transfer& transfer_;
-  MisplacedRecords& misplaced_;
   std::vector<PendingChange> pending_;
   std::map<NodeIndex, bool> done_;       // which peers report that they are done in this epoch
   std::map<NodeIndex, Instant> spoken_;  // per peer: when may_speak_to() last returned true

@@ -34,7 +34,7 @@ std::vector<CartEntry> reconcile(const Record& record, Merge merge) {
       entries.push_back({sibling.dot, *line});
     } else if (const auto* cart = std::get_if<WholeCart>(&sibling.content)) {
       if (merge == Merge::kLastWriteWins) {
-        if (latest == nullptr || cart->wall_ms >= latest->wall_ms) latest = cart;
+        if (latest == nullptr || in_microseconds(cart->wall) >= in_microseconds(latest->wall)) latest = cart;
       } else {
         entries.insert(entries.end(), cart->entries.begin(), cart->entries.end());
       }
@@ -144,7 +144,7 @@ Applied observed_remove(const Command& command, const Record& local, const Recor
 Applied whole_cart(const Command& command, const Record& local, const Record& seen, const Coordinating& by) {
   Record base = local;
   base.merge(seen);
-  WholeCart next{by.wall_ms, reconcile(base, by.merge)};
+  WholeCart next{by.wall, reconcile(base, by.merge)};
   const std::vector<Dot> held = tags_of(base, by.merge, command);
   const auto remove = [&](const std::vector<Dot>& tags) {
     std::erase_if(next.entries, [&](const CartEntry& entry) {

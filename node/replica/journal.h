@@ -58,8 +58,7 @@ class Journal {
   // memory.
   uint64_t write_again(Turn& turn, Table table, std::string_view key, std::string_view value, uint64_t previous);
   void release(Turn& turn, Timers& timers);  // emits the writes that were held back, if their time has come
-  // Queues the action `then`; take_due() returns it once write `number` is on disk. For any one key, `number` must
-  // never decrease from one call to the next.
+  // Queues the action `then`; take_due() returns it once write `number` is on disk.
   void when(uint64_t number, Continuation then);
   // Cancels the acknowledgements of all writes that are still waiting for the disk.
   void acknowledge_nothing();

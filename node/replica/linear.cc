@@ -22,7 +22,30 @@ const Claim* claim_of(const Actor& session, const Linear& local, const Linear& s
 // overwritten, and then its delayed first attempt arrives with a higher tag.
 uint64_t first_counter(uint64_t epoch) { return (epoch - 1) << 32; }
 
+// Every write sets this bit in its counter, and RESTORE clears it. Counters of different clusters say nothing about the
+// order of their writes, and a restored value must never replace one that a client has written to this cluster.
+constexpr uint64_t kWrittenHere = uint64_t{1} << 62;
+
+uint64_t count_of(const Linear& linear) { return linear.tag.counter & ~kWrittenHere; }
+
+// Keeps a key with many sessions from growing for ever. Clients do not retry for longer than reap_after, so claims
+// that are older than a mark of that age can go.
+void expire_claims(const Linear& local, const Coordinating& by, Linear& next) {
+  constexpr size_t kFewClaims = 1024;
+  const Claim* mark = local.find(Linear::mark());
+  const auto now = static_cast<uint64_t>(std::max<int64_t>(by.wall, 0));
+  if (local.claims.size() <= kFewClaims || (mark != nullptr && now < mark->seq + by.reap_after / WallTime(1))) return;
+  if (mark != nullptr) next.claims.push_back({Linear::floor(), mark->tag.counter, mark->tag});
+  next.claims.push_back({Linear::mark(), now, local.tag});
+}
+
 }  // namespace
+
+void mark_as_restored(Linear& linear) {
+  linear.tag.counter &= ~kWrittenHere;
+  std::erase_if(linear.claims, [](const Claim& claim) { return claim.session.is_incarnation(); });
+  for (Claim& claim : linear.claims) claim.tag.counter &= ~kWrittenHere;
+}
 
 // `local` includes the highest tag (logical timestamp) that this process has assigned to a write of the key, so no tag
 // is assigned twice.
@@ -37,9 +60,10 @@ Result<Applied> apply_linear(const Command& command, const Record& local, const 
   Linear& next = applied.delta.linear;
   bool retried = claim != nullptr && claim->seq == command.seq;
   const uint64_t before =
-      std::max({local.linear.tag.counter, seen.linear.tag.counter, first_counter(std::max<uint64_t>(by.epoch, 1))});
-  next.tag = retried ? claim->tag : Tag{before + 1, by.actor};
+      std::max({count_of(local.linear), count_of(seen.linear), first_counter(std::max<uint64_t>(by.epoch, 1))});
+  next.tag = retried ? claim->tag : Tag{(before + 1) | kWrittenHere, by.actor};
   if (command.identified()) next.claims = {{command.session, command.seq, next.tag}};
+  expire_claims(local.linear, by, next);
   if (command.kind == Command::Kind::kSet) {
     next.value = command.value;
     resp::status(applied.reply, "OK");

@@ -84,9 +84,9 @@ Result<void> check_type(const Command& command, const Record& record) {
 
 constexpr size_t kBytesOfATag = 32;
 
-// The approximate size of the record's cart, set or counter. Plain values have separate limits.
+// The approximate size of the record's cart or set. Plain values have separate limits.
 size_t bytes_of(const Record& record) {
-  size_t bytes = record.tallies.size() * 2 * kBytesOfATag;
+  size_t bytes = 0;
   for (const Sibling& sibling : record.siblings) {
     if (const auto* line = std::get_if<CartLine>(&sibling.content)) bytes += line->item.size() + kBytesOfATag;
     if (const auto* cart = std::get_if<WholeCart>(&sibling.content)) {
@@ -109,18 +109,28 @@ size_t sibling_bytes_of(const Record& record) {
   return bytes;
 }
 
+// A key remembers each session that has written to it, to recognise its retries. A gap in its numbers counts again.
+size_t sessions_of(const Record& record) {
+  return record.context.runs().size() + record.tallies.size() + record.linear.claims.size();
+}
+
 // Refuses a client's write that would grow a record beyond the limits. Merges between replicas are never refused,
 // because they carry writes that were already acknowledged.
 Result<void> check_limits(const Command& command, const Record& local, Applied& applied) {
-  // SET and DEL replace all siblings, so they need no check.
-  if (command.kind == Command::Kind::kSet || command.kind == Command::Kind::kDel) return {};
+  if (command.plain_write() && !command.identified()) return {};  // it replaces all siblings
   const bool few = siblings_of(local) + siblings_of(applied.delta) < Options::kManySiblings &&
                    sibling_bytes_of(local) + sibling_bytes_of(applied.delta) <= Options::kMaxSiblingBytes;
-  const bool small = bytes_of(local) + bytes_of(applied.delta) <= Options::kMaxValueBytes;
+  const bool small = bytes_of(local) + bytes_of(applied.delta) <= Options::kMaxValueBytes &&
+                     sessions_of(local) + sessions_of(applied.delta) <= Options::kMaxSessions;
   if (few && small) return {};  // a merge is never larger than its two inputs together
   Record after = local;
   after.merge(applied.delta);
   const size_t siblings = siblings_of(after);
+  if (command.identified() && !command.removes_item() &&
+      sessions_of(after) > std::max(Options::kMaxSessions, sessions_of(local))) {
+    return tl::unexpected(Error{Error::Kind::kTooBig, "the key remembers " + std::to_string(Options::kMaxSessions) +
+                                                          " sessions, and takes no more: reuse one, or leave ID out"});
+  }
   const auto too_many = [](size_t amount, const char* unit, size_t limit) {
     return tl::unexpected(Error{Error::Kind::kTooBig, "the key would have " + std::to_string(amount) + unit +
                                                           ", more than " + std::to_string(limit) +
@@ -161,6 +171,7 @@ Result<Applied> apply(const Command& command, const Record& local, const Record&
 Result<Applied> restore(const Command& command, const Record& local) {
   Applied applied;
   Record::decode(command.value, applied.delta);
+  mark_as_restored(applied.delta.linear);
   const Types held = types_in(local), remembered = types_in(applied.delta);
   if (held != Types{} && remembered != Types{} && held != remembered) {
     return tl::unexpected(Error{Error::Kind::kWrongType, "the key holds another kind than it did in the snapshot"});

@@ -20,12 +20,13 @@ enum class Type { kPlain, kCart, kSet, kCounter, kLinear };
 
 // What a write needs to know about its coordinator.
 struct Coordinating {
-  Actor actor;      // the ID of this run of the coordinator's process
-  uint64_t next_n;  // the number of the coordinator's next dot for the key
-  Tally tally;      // the coordinator's own totals for this counter: the increments that had no client-supplied ID
-  int64_t wall_ms = 0;
+  Actor actor;       // the ID of this run of the coordinator's process
+  uint64_t next_n;   // the number of the coordinator's next dot for the key
+  Tally tally;       // the coordinator's own totals for this counter: the increments that had no client-supplied ID
+  int64_t wall = 0;  // in microseconds
   Merge merge = Merge::kObservedRemove;
   uint64_t epoch = 1;  // the epoch of the coordinator's routing table
+  Duration reap_after = std::chrono::hours(6);
 };
 
 struct Applied {
@@ -49,6 +50,7 @@ Applied apply_plain(const Command& command, const Record& local, const Record& s
 Applied apply_cart(const Command& command, const Record& local, const Record& seen, const Coordinating& by);
 Result<Applied> apply_counter(const Command& command, const Record& local, const Coordinating& by);
 Result<Applied> apply_linear(const Command& command, const Record& local, const Record& seen, const Coordinating& by);
+void mark_as_restored(Linear& linear);
 std::string answer_plain(const Command& command, const Record& merged);
 std::string answer_cart(const Command& command, const Record& merged, Merge merge);
 Result<std::string> answer_counter(const Record& merged);  // fails if the value exceeds 64 bits

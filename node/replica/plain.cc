@@ -25,7 +25,7 @@ Applied apply_plain(const Command& command, const Record& local, const Record& s
   // exactly what the client saw, so versions that it has not seen remain as siblings.
   applied.delta.context = versioned ? command.context.value_or(Context{}) : local.context;
   bool deletes = command.kind == Command::Kind::kDel || command.kind == Command::Kind::kVdel;
-  if (!deletes) applied.delta.put({Dot{by.actor, by.next_n}, PlainValue{command.value, by.wall_ms}});
+  if (!deletes) applied.delta.put({Dot{by.actor, by.next_n}, PlainValue{command.value, by.wall}});
   switch (command.kind) {
     case Command::Kind::kDel:
       applied.delta.context.add(seen.context);
@@ -55,9 +55,8 @@ std::string answer_plain(const Command& command, const Record& merged) {
   } else if (values.empty()) {
     resp::null(reply);
   } else {
-    const PlainValue* latest = *std::max_element(
-        values.begin(), values.end(), [](const PlainValue* a, const PlainValue* b) { return a->wall_ms < b->wall_ms; });
-    resp::bulk(reply, latest->bytes);
+    const auto time = [](const PlainValue* value) { return in_microseconds(value->wall); };
+    resp::bulk(reply, std::ranges::max(values, {}, time)->bytes);
   }
   return reply;
 }

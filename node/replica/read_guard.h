@@ -6,7 +6,7 @@
 //   too few witnesses         come from an old disk image       strict reads         W-1 other homes have sent Hello
 //   may resurrect deletions   hold keys deleted long ago        other nodes' reads   any member has sent Hello
 //
-// "Strict" includes MODE lin. antientropy/recovery.h lifts the first reason, reconfiguration/introductions.h the
+// "Strict" includes MODE lin. reconfiguration/transfer.h lifts the first reason, reconfiguration/introductions.h the
 // others.
 #pragma once
 

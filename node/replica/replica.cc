@@ -1,11 +1,13 @@
 #include "node/replica/replica.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cassert>
 
 #include "node/base/hash.h"
+#include "node/base/holds.h"
 #include "node/replica/operations.h"
-#include "node/ring/table_digest.h"
 
 namespace node {
 
@@ -53,18 +55,33 @@ void Replica::adopt(Turn& turn, RoutingTable table) {
     const Member* me = t.find(name(self_));
     return me != nullptr && me->state == Member::State::kJoining;
   };
-  if (joins(table) && !joins(table_)) forget_everything(turn);
+  if (joins(table) && !joins(table_)) forget(turn, SIZE_MAX);
   if (before_adopt) before_adopt(turn, table);
-  std::string bytes;
-  Writer w(bytes);
-  table.encode(w);
+  const std::string bytes = table.encode();
   journal.when(journal.write(turn, timers, Table::kState, kTableKey, bytes),
                Install{std::make_unique<RoutingTable>(std::move(table))});
 }
 
-void Replica::forget_everything(Turn& turn) {
-  for (const std::string& key : keys_of(records, SIZE_MAX)) drop(turn, key);
-  for (const std::string& key : keys_of(hints, SIZE_MAX)) drop_hint(turn, key);
+void Replica::forget(Turn& turn, size_t most) {
+  for (const std::string& key : keys_of(records, most)) drop(turn, key);
+  for (const std::string& key : keys_of(hints, most)) drop_hint(turn, key);
+}
+
+std::vector<NodeIndex> Replica::remaining_homes(Slot slot) const {
+  std::vector<NodeIndex> homes = layout_.at(slot).preference_list;
+  std::erase_if(homes, [&](NodeIndex node) { return !is_home(slot, node) || !stays(node); });
+  return homes;
+}
+
+std::vector<Slot> Replica::misplaced_slots() const {
+  std::vector<Slot> slots;
+  for (unsigned slot = records.tree().next_filled(0); slot < kSlots;) {
+    const Placement& placement = layout_.at(static_cast<Slot>(slot));
+    const bool is_misplaced = !placement.is_home(self_);
+    if (is_misplaced) slots.push_back(static_cast<Slot>(slot));
+    slot = records.tree().next_filled(is_misplaced ? slot + 1 : placement.end);
+  }
+  return slots;
 }
 
 bool Replica::member() const { return me_ != nullptr && (me_->before() || me_->after()); }
@@ -104,10 +121,7 @@ uint64_t Replica::delay_of(NodeIndex node) const {
 
 bool Replica::leaving() const { return me_ != nullptr && !me_->after(); }
 
-const std::string& Replica::table_digest() const {
-  if (table_digest_.empty()) table_digest_ = digest_of(table_);
-  return table_digest_;
-}
+std::string Replica::table_digest() const { return fmt::format("{:016x}", table_.digest()); }
 
 void Replica::install(RoutingTable table) {
   assert(table.epoch > table_.epoch && "epochs only grow");
@@ -117,18 +131,13 @@ void Replica::install(RoutingTable table) {
 void Replica::set_table(RoutingTable table) {
   table_ = std::move(table);
   me_ = table_.find(name(self_));
-  table_digest_.clear();
   layout_ = table_.members.empty() ? Layout() : Layout(table_, nodes_);
-  own_slots_.assign(kSlots, false);
-  for (const Placement& placement : layout_.placements()) {
-    if (placement.is_home(self_))
-      std::fill(own_slots_.begin() + placement.begin, own_slots_.begin() + placement.end, true);
-  }
+  const Quorums all = table_.quorums();
+  replicas_ = std::min(static_cast<size_t>(all.n), std::max(table_.count_before(), table_.count_after()));
   if (table_.epoch > 0) {  // the cluster's N, R, W and ring override this node's settings
-    const Quorums all = table_.quorums();
-    options_.replicas = all.n;
-    options_.read_quorum = std::max(all.r, std::min(options_.asked.read_quorum, all.n));
-    options_.write_quorum = std::max(all.w, std::min(options_.asked.write_quorum, all.n));
+    options_.replicas = static_cast<int>(replicas_);
+    options_.read_quorum = std::min(std::max(all.r, options_.asked.read_quorum), options_.replicas);
+    options_.write_quorum = std::min(std::max(all.w, options_.asked.write_quorum), options_.replicas);
     options_.ring = table_.ring;
   }
   others_.clear();
@@ -140,7 +149,6 @@ void Replica::set_table(RoutingTable table) {
     if (member.after()) staying_.insert(node);
     if (node != self_ && (member.before() || member.after())) others_.push_back(node);
   }
-  replicas_ = std::min(static_cast<size_t>(table_.quorums().n), std::max(table_.count_before(), table_.count_after()));
   liveness.grow(nodes_.size(), self_);
   const size_t turns = (others_.size() + options_.heartbeat_fanout - 1) / options_.heartbeat_fanout;
   liveness.take_turns(options_.heartbeat_interval * (std::max<size_t>(turns, 1) - 1));
@@ -151,10 +159,12 @@ void Replica::send(Turn& turn, NodeIndex to, const RequestId& id, const Body& bo
 void Replica::send(Turn& turn, std::span<const NodeIndex> to, const RequestId& id, const Body& body) {
   if (to.empty()) return;
   Packet packet = encode(name(self_), id, table_.epoch, body);
+  const bool is_heartbeat = holds<Heartbeat>(body);
   counters.messages_sent += to.size();
   counters.message_bytes_sent += to.size() * packet.size();
-  for (const NodeIndex node : to.first(to.size() - 1)) turn.effects.emplace_back(Send{name(node), packet});
-  turn.effects.emplace_back(Send{name(to.back()), std::move(packet)});
+  for (const NodeIndex node : to.first(to.size() - 1))
+    turn.effects.emplace_back(Send{name(node), packet, is_heartbeat});
+  turn.effects.emplace_back(Send{name(to.back()), std::move(packet), is_heartbeat});
 }
 
 uint64_t Replica::merge(Turn& turn, const std::string& key, const Record& delta) {
@@ -176,7 +186,9 @@ bool Replica::keep_hint(Turn& turn, NodeIndex home, const StoredKey& key, std::s
   return true;
 }
 
-void Replica::drop_hint(Turn& turn, const std::string& key) { hints.erase(turn, timers, key); }
+void Replica::pass_on(Turn& turn, NodeIndex home, const StoredKey& key, std::string_view record) {
+  home == self_ ? merge(turn, key, record) : hints.merge(turn, timers, hint_key(name(home), key.bytes), record);
+}
 
 bool Replica::keeps_hint_of(const std::string& storage_key) const {
   if (hints.empty()) return false;

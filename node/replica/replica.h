@@ -74,7 +74,7 @@ class Replica {
 
   // ---- Who keeps a key
   const RoutingTable& table() const { return table_; }
-  const std::string& table_digest() const;  // see ring/table_digest.h
+  std::string table_digest() const;  // in hex
   const Layout& layout() const { return layout_; }
   // Persists a newly agreed routing table. Once the table is on disk, the journal returns an Install action for the
   // table (journal.h).
@@ -97,18 +97,10 @@ class Replica {
   const std::vector<NodeIndex>& contacts() const { return contacts_; }
   size_t replicas() const { return replicas_; }  // N, or fewer if there are fewer members
   const Placement& placement(const std::string& key) const { return layout_.at(slot_of(key)); }
-  bool is_home(Slot slot, NodeIndex node) const {
-    return node == self_ ? own_slots_[slot] : layout_.at(slot).is_home(node);
-  }
-  // Calls visit(slot) for each slot that has records here although this node is not one of its homes
-  // (reconfiguration/misplaced.h). Stops when `visit` returns false.
-  template <typename Visit>
-  void each_misplaced(Visit visit) const {
-    const Tree& tree = records.tree();
-    for (unsigned slot = tree.next_filled(0); slot < kSlots; slot = tree.next_filled(slot + 1)) {
-      if (!own_slots_[slot] && !visit(static_cast<Slot>(slot))) return;
-    }
-  }
+  bool is_home(Slot slot, NodeIndex node) const { return layout_.at(slot).is_home(node); }
+  std::vector<NodeIndex> remaining_homes(Slot slot) const;  // those that stay members
+  // The slots that have records here although this node is not one of their homes (handoff/misplaced.h).
+  std::vector<Slot> misplaced_slots() const;
   bool up(NodeIndex node, Instant now) const { return liveness.up(node, now); }
   bool can_store(NodeIndex node, Instant now) const { return up(node, now) && !liveness.stalled(node); }
   bool stalled() const { return liveness.stalled(self_); }
@@ -135,7 +127,10 @@ class Replica {
   // Merges an encoded record into the hint for `home`. Returns false if keeping the hint would break a limit on hints,
   // or if `delta` is malformed.
   bool keep_hint(Turn& turn, NodeIndex home, const StoredKey& key, std::string_view delta, uint64_t& number);
-  void drop_hint(Turn& turn, const std::string& hint_key);
+  void drop_hint(Turn& turn, const std::string& hint_key) { hints.erase(turn, timers, hint_key); }
+  // Stores a copy for `home` of data that this node is about to drop: as a hint, unless it is that home itself.
+  void pass_on(Turn& turn, NodeIndex home, const StoredKey& key, std::string_view record);
+  void forget(Turn& turn, size_t most);  // drops up to `most` records, and as many hints
   // Whether this node holds a hint for the key, for any replica.
   bool keeps_hint_of(const std::string& storage_key) const;
   // Erases a tombstone. First saves the highest dot that this incarnation wrote to the key, so that the dot is never
@@ -195,10 +190,8 @@ class Replica {
   NodeIndex self_;
   std::vector<NodeIndex> contacts_;
   RoutingTable table_;
-  const Member* me_ = nullptr;        // this node's entry in table_, or null
-  std::vector<bool> own_slots_;       // for each slot, whether this node is one of its homes
-  mutable std::string table_digest_;  // empty until it is first asked for
-  uint64_t adopted_ = 0;              // epoch of the newest table that was handed to the journal
+  const Member* me_ = nullptr;  // this node's entry in table_, or null
+  uint64_t adopted_ = 0;        // epoch of the newest table that was handed to the journal
   Layout layout_;
   std::vector<NodeIndex> others_;
   std::set<NodeIndex> lost_;
@@ -215,8 +208,6 @@ class Replica {
     int quick_in_a_row = 0;  // of the writes before it, during a stall
   } watched_;
   static constexpr const char* kProbeKey = "~probe";  // in Table::kState: written only to time the disk
-
-  void forget_everything(Turn& turn);
 };
 
 }  // namespace node

@@ -16,7 +16,8 @@ bool Responder::on_write(Turn& turn, NodeIndex from, const RequestId& id, const 
   if (write.home.empty()) {
     // Even if the delta is no news, the write that brought it may still be on its way to the disk.
     const std::optional<uint64_t> number = replica_.merge(turn, key_, write.delta);
-    if (number) replica_.journal.when(*number, Acknowledge{from, id});
+    // A background write has no deadline. It is acknowledged in order, because its sender counts on that.
+    if (number) replica_.journal.when(write.left_ms > 0 ? *number : replica_.journal.newest(), Acknowledge{from, id});
     return number > 0u;
   }
   // This node is a fallback. It keeps the delta apart from its own records, as a hint for the home (§4.6).

@@ -7,12 +7,7 @@
 namespace node {
 
 std::string storage_key(Slot slot, const std::string& key) {
-  std::string bytes;
-  bytes.reserve(key.size() + 2);
-  bytes.push_back(static_cast<char>(slot >> 8));
-  bytes.push_back(static_cast<char>(slot & 0xff));
-  bytes += key;
-  return bytes;
+  return std::string{static_cast<char>(slot >> 8), static_cast<char>(slot & 0xff)} + key;
 }
 
 std::string key_of_storage_key(std::string_view storage_key) { return std::string(storage_key.substr(2)); }

@@ -123,10 +123,7 @@ void Tree::put(Kept item, uint64_t digest, Instant now) {
       place < leaf->items.size() && leaf->items[place].hash == hash && leaf->items[place].key() == item.key();
   const uint64_t change = known ? digest ^ leaf->items[place].digest : digest;
   this->change(slot, change, now);
-  if (root.count == 0) {
-    ++filled_;
-    mark(slot, true);
-  }
+  if (root.count == 0) mark(slot, true);
   Branch* branch = &root;
   for (unsigned above = 0;; branch = &(*branch->children)[nibble(hash, above++)]) {
     branch->digest ^= change;
@@ -191,6 +188,16 @@ uint64_t Tree::digest(const Region& region) const {
     if (region.contains(kept.hash)) digest ^= kept.digest;
   }
   return digest;
+}
+
+std::vector<std::pair<uint64_t, uint64_t>> Tree::digests_of_keys(const Region& region) const {
+  std::vector<std::pair<uint64_t, uint64_t>> digests;
+  each(region, [&](const Item& item) {
+    digests.emplace_back(item.hash, item.digest);
+    return true;
+  });
+  std::ranges::sort(digests);
+  return digests;
 }
 
 size_t Tree::count(const Region& region) const {

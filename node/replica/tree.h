@@ -61,9 +61,6 @@ class Tree {
   size_t size() const { return size_; }
   size_t bytes() const { return bytes_; }  // total size of keys and values
   uint64_t digest(Slot slot) const { return digests_[slots_[slot]]; }
-  // Counts how often an empty slot has received an item. A caller can compare two readings to see whether any slot has
-  // become non-empty in between.
-  uint64_t filled() const { return filled_; }
   bool empty(Slot slot) const { return root_of(slot).count == 0; }
   // The first non-empty slot at or after `slot`, or kSlots if there is none.
   unsigned next_filled(unsigned slot) const;
@@ -72,6 +69,8 @@ class Tree {
   // The slots that were changed since the last call, in ascending order.
   std::vector<Slot> take_changed();
   size_t count(const Region& region) const;
+  // The hash and the digest of each item of the region, sorted.
+  std::vector<std::pair<uint64_t, uint64_t>> digests_of_keys(const Region& region) const;
 
   // Calls visit(item) for each item of the region in the order of hash and key, until `visit` returns false.
   template <typename Visit>
@@ -147,7 +146,6 @@ class Tree {
   bool has_news_ = false;
   size_t size_ = 0;
   size_t bytes_ = 0;
-  uint64_t filled_ = 0;
 };
 
 }  // namespace node

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "node/base/hash.h"
 #include "node/ring/assignment.h"
 
 namespace node {
@@ -90,6 +91,15 @@ size_t RoutingTable::count_before() const {
 
 size_t RoutingTable::count_after() const {
   return static_cast<size_t>(std::count_if(members.begin(), members.end(), [](const Member& m) { return m.after(); }));
+}
+
+uint64_t RoutingTable::digest() const { return hash64(encode()); }
+
+std::string RoutingTable::encode() const {
+  std::string bytes;
+  Writer w(bytes);
+  encode(w);
+  return bytes;
 }
 
 void RoutingTable::encode(Writer& w) const {

@@ -27,15 +27,14 @@ struct Quorums {
 
 struct RoutingTable {
   uint64_t epoch = 0;  // 0: this node knows of no cluster yet
-  int replicas = 0;    // N: how many replicas each key has
+  int replicas = 0;    // N: how many replicas each key has, once there are as many members
   int read_quorum = 0;
   int write_quorum = 0;
   RingKind ring;
   std::vector<Member> members;  // the founding members sorted by name, then the others in the order of joining
   Points points;                // the owners; during a transition, the old owners
   Points next;                  // during a transition, the new owners; otherwise empty
-  // The cluster's permanent random ID, chosen once all initial members have met. It is null until then. It also stays
-  // null while any member runs an old version that cannot read this field.
+  // The cluster's permanent random ID, chosen once all initial members have met. It is null until then.
   Actor cluster = {};
   Quorums next_quorums = {};  // the new N, R and W while they are being changed; otherwise all 0
 
@@ -60,6 +59,8 @@ struct RoutingTable {
   size_t count_before() const;
   size_t count_after() const;
 
+  uint64_t digest() const;  // nodes with equal digests agree on every owner
+  std::string encode() const;
   void encode(Writer& w) const;
   static RoutingTable decode(Reader& r);
   friend bool operator==(const RoutingTable&, const RoutingTable&) = default;

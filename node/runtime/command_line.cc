@@ -20,11 +20,11 @@ namespace {
 
 constexpr const char* kDescription =
     "A node of a small Amazon Dynamo. It speaks the protocol of Redis: try redis-cli.\n"
-    "Without arguments: one node, alone, in memory, on 127.0.0.1:7000.";
+    "Without arguments: one node on 127.0.0.1:7000, with its data in n1.dynamo.";
 constexpr const char* kEnd =
     "Three nodes on one machine:\n"
-    "  peers=n1=127.0.0.1:7001,n2=127.0.0.1:7002,n3=127.0.0.1:7003\n"
-    "  for name in n1 n2 n3; do dynamo-node --name $name --peers $peers & done\n"
+    "  peers=a=127.0.0.1:7001,b=127.0.0.1:7002,c=127.0.0.1:7003\n"
+    "  for name in a b c; do dynamo-node --name $name --peers $peers & done\n"
     "  redis-cli -p 7001 SET greeting hello; redis-cli -p 7003 GET greeting\n\n"
     "A setting may also stand in the environment: DYNAMO_NODE_REQUEST_TIMEOUT=2000.\n"
     "The command line goes before that, and that before --config.\n\n"
@@ -157,20 +157,23 @@ tl::expected<void, std::string> take_addresses(const CLI::App& app, CommandLine&
   } else if (options.peers.empty()) {
     options.peers.push_back({options.name, line.listen.text(), 100});
   }
-  if (options.peers.size() == 1) options.await_members = std::chrono::milliseconds(500);
+  options.await_members = std::chrono::milliseconds(500);
   options.process.listen = line.listen.text();
   return {};
 }
 
-tl::expected<void, std::string> take_storage(const CLI::App& app, CommandLine& line) {
+tl::expected<void, std::string> take_storage(CommandLine& line) {
   Process& process = line.options.process;
-  if (!given(app, "--storage")) process.storage = process.data.empty() ? "memory" : "lmdb";
-  if (process.storage == "memory") return {};
   if (process.storage == "lmdb") {
     line.storage = StorageKind::kLmdb;
-    if (process.data.empty()) return Wrong("--storage lmdb needs --data DIRECTORY");
+    if (process.data.empty()) process.data = line.options.name + ".dynamo";
     return {};
   }
+  if (!process.data.empty()) {
+    return Wrong(
+        fmt::format("--storage {} would not use --data {}: leave out one of them", process.storage, process.data));
+  }
+  if (process.storage == "memory") return {};
   line.storage = StorageKind::kRedis;
   auto address = parse_redis_url(process.storage);
   if (!address) return Wrong(fmt::format("--storage is memory, lmdb or the URL of a Redis: {}", address.error()));
@@ -178,24 +181,14 @@ tl::expected<void, std::string> take_storage(const CLI::App& app, CommandLine& l
   return {};
 }
 
-// Fills in the defaults of N, R and W, which depend on the number of members.
-void fill_in_quorums(const CLI::App& app, Options& options) {
-  const int usual = Options{}.replicas;
-  if (!given(app, "--replicas")) {
-    options.replicas = options.join.empty() ? std::min(usual, static_cast<int>(options.peers.size())) : usual;
-  }
-  const int majority = options.replicas / 2 + 1;
-  if (!given(app, "--read-quorum")) options.read_quorum = majority;
-  if (!given(app, "--write-quorum")) options.write_quorum = majority;
-}
-
-Asked asked_for(const CLI::App& app, const Options& options) {
-  Asked asked;
-  if (given(app, "--replicas")) asked.replicas = options.replicas;
-  if (given(app, "--read-quorum")) asked.read_quorum = options.read_quorum;
-  if (given(app, "--write-quorum")) asked.write_quorum = options.write_quorum;
-  if (given(app, "--ring")) asked.ring = options.ring;
-  return asked;
+// Notes which of the cluster's settings were given. R and W are otherwise a majority of N.
+void take_quorums(const CLI::App& app, Options& options) {
+  if (given(app, "--replicas")) options.asked.replicas = options.replicas;
+  if (given(app, "--read-quorum")) options.asked.read_quorum = options.read_quorum;
+  if (given(app, "--write-quorum")) options.asked.write_quorum = options.write_quorum;
+  if (given(app, "--ring")) options.asked.ring = options.ring;
+  if (options.asked.read_quorum == 0) options.read_quorum = options.replicas / 2 + 1;
+  if (options.asked.write_quorum == 0) options.write_quorum = options.replicas / 2 + 1;
 }
 
 // The setting's environment variable, such as "DYNAMO_NODE_REQUEST_TIMEOUT".
@@ -261,11 +254,18 @@ tl::expected<std::variant<CommandLine, HelpAsked>, std::string> parse_command_li
   line.bare =
       std::all_of(options.begin(), options.end(), [](const CLI::Option* option) { return option->count() == 0; });
   if (const auto taken = take_addresses(app, line); !taken) return Wrong(taken.error());
-  if (const auto taken = take_storage(app, line); !taken) return Wrong(taken.error());
-  fill_in_quorums(app, line.options);
-  line.options.asked = asked_for(app, line.options);
+  if (const auto taken = take_storage(line); !taken) return Wrong(taken.error());
+  take_quorums(app, line.options);
   if (const auto valid = validate(line.options); !valid) return Wrong(valid.error());
   return line;
+}
+
+RedisOptions redis_options(const CommandLine& line) {
+  const Options& options = line.options;
+  return {.address = line.redis,
+          .name = options.name,
+          .allow_unsynced = options.process.allow_unsynced,
+          .bug = options.bug};
 }
 
 void show_command_line(const std::function<void(const CLI::App&)>& look) {

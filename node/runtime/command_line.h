@@ -27,6 +27,8 @@ struct CommandLine {
   RedisAddress redis;
   bool bare = false;  // the node was started without any setting
 };
+RedisOptions redis_options(const CommandLine& line);
+
 struct HelpAsked {
   std::string text;
 };

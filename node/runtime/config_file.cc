@@ -78,39 +78,7 @@ tl::expected<void, std::string> collect(const toml::table& table, Entries& setti
   return {};
 }
 
-// The number of the line that sets `name`, counted from 1.
-size_t line_of(const std::string& text, const std::string& name) {
-  std::istringstream in(text);
-  size_t number = 0;
-  for (std::string line; std::getline(in, line);) {
-    ++number;
-    std::istringstream words(line.substr(0, line.find('=')));
-    if (std::string first; words >> first && first == name) break;
-  }
-  return number;
-}
-
-// Reads the older INI syntax, which allows unquoted words and comments after ';'. Returns nullopt if the text is not
-// such a file: a setting is unknown, or a quote is unbalanced.
-std::optional<Entries> read_ini(CLI::App& app, const std::string& text) {
-  // Reject lone carriage returns: the INI parser would read the whole file as one line, possibly a comment.
-  const auto lone_return = [](char a, char b) { return a == '\r' && b != '\n'; };
-  if (std::adjacent_find(text.begin(), text.end(), lone_return) != text.end()) return std::nullopt;
-  std::istringstream in(text);
-  Entries settings;
-  for (const CLI::ConfigItem& item : CLI::ConfigBase().from_config(in)) {
-    const bool torn = std::any_of(item.inputs.begin(), item.inputs.end(), [](const std::string& value) {
-      constexpr std::string_view kQuotes = "\"'";
-      return !value.empty() && (kQuotes.find(value.front()) != std::string_view::npos ||
-                                kQuotes.find(value.back()) != std::string_view::npos);
-    });
-    if (torn || !item.parents.empty() || option_of(app, item.name) == nullptr) return std::nullopt;
-    settings.push_back({item.name, item.inputs, line_of(text, item.name)});
-  }
-  return settings;
-}
-
-tl::expected<Entries, std::string> read_settings(CLI::App& app, const std::string& text) {
+tl::expected<Entries, std::string> read_settings(const std::string& text) {
   if (text.find('\0') != std::string::npos) return Wrong("it is no text in UTF-8; is it UTF-16? Save it as UTF-8");
   if (const std::string why = why_toml_is_too_deep(text); !why.empty()) return Wrong(why);
   try {
@@ -118,7 +86,6 @@ tl::expected<Entries, std::string> read_settings(CLI::App& app, const std::strin
     if (auto collected = collect(toml::parse(text), settings); !collected) return Wrong(collected.error());
     return settings;
   } catch (const toml::parse_error& error) {
-    if (auto settings = read_ini(app, text)) return *settings;
     return at_line(error.source().begin.line,
                    fmt::format("{}. (This is TOML: words stand in \"quotes\")", error.description()));
   }
@@ -141,7 +108,7 @@ tl::expected<std::string, std::string> read_file(const std::string& path) {
 tl::expected<void, std::string> take_config_file(CLI::App& app, const std::string& path) {
   const auto text = read_file(path);
   if (!text) return Wrong(text.error());
-  const auto settings = read_settings(app, *text);
+  const auto settings = read_settings(*text);
   if (!settings) return Wrong(settings.error());
   for (const Entry& setting : *settings) {
     CLI::Option* option = option_of(app, setting.name);

@@ -169,8 +169,9 @@ void Connection::take_request(Words& words) {
 }
 
 void Connection::become_peer(const Words& words) {
-  if (words.size() != 3) return answer_here("ERR PEER takes a name and a life", true);
-  Greeting greeting{words[1], words[2].substr(0, words[2].find('/')), Origin::decode(words[2])};
+  const bool for_heartbeats = words.size() == 4 && words[3] == kHeartbeats;
+  if (words.size() != 3 && !for_heartbeats) return answer_here("ERR PEER takes a name and a life", true);
+  Greeting greeting{words[1], words[2].substr(0, words[2].find('/')), Origin::decode(words[2]), for_heartbeats};
   if (const std::string why = host_.admit_peer(*this, greeting); !why.empty()) return answer_here(why, true);
   greeting_ = std::move(greeting);
   if (refusal_.empty()) host_.inbox->first.emplace_back(ClientGone{id_});

@@ -27,8 +27,9 @@ namespace node {
 // How another node introduces itself.
 struct Greeting {
   std::string name;
-  std::string life;              // the ID of the sender's current process run (its incarnation)
-  std::optional<Origin> origin;  // missing if the sender runs the old build (version 0.1.0)
+  std::string life;  // the ID of the sender's current process run (its incarnation)
+  Origin origin;
+  bool for_heartbeats = false;
 };
 
 struct ConnectionLimits {

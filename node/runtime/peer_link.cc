@@ -42,6 +42,8 @@ PeerLink::PeerLink(event_base* base, Ends ends, PeerLinkOptions options, Tell te
   connect();
 }
 
+bool PeerLink::is_settled() const { return up() && steady_clock::now() - state_since_ >= kSettled; }
+
 void PeerLink::send(const Packet& packet) {
   if (state_ == State::kDown) {
     ++dropped_;
@@ -116,7 +118,7 @@ void PeerLink::connected() {
   state_ = State::kUp;
   state_since_ = steady_clock::now();
   event_add(readable_.get(), nullptr);
-  tell_(true, "");
+  if (tell_) tell_(true, "");
   out_.prepend(ends_.greeting);
   flush();
 }
@@ -146,8 +148,8 @@ void PeerLink::fail(const std::string& reason) {
                     remark_.substr(1)));
   }
   if (state_ == State::kUp) {
-    tell_(false, refused ? remark_.substr(1) : "");
-    const bool settled = now - state_since_ >= kSettled;
+    if (tell_) tell_(false, refused ? remark_.substr(1) : "");
+    const bool settled = is_settled();
     dropped_before_ = dropped_;
     state_since_ = now;
     if (settled) {
@@ -173,6 +175,8 @@ void PeerLink::fail(const std::string& reason) {
 
 void PeerLink::on_retry(evutil_socket_t, short, void* self) { static_cast<PeerLink*>(self)->connect(); }
 
-void PeerLink::log(const std::string& text) const { log_line(ends_.self, text); }
+void PeerLink::log(const std::string& text) const {
+  if (tell_) log_line(ends_.self, text);
+}
 
 }  // namespace node

@@ -1,4 +1,4 @@
-// The outgoing TCP connection to one peer. It reconnects whenever it breaks. Messages sent while it is down are
+// An outgoing TCP connection to a peer. It reconnects whenever it breaks. Messages sent while it is down are
 // dropped. The core tolerates lost messages, and is told when the connection breaks.
 //
 // Nodes must reconnect quickly after a partition heals, so the link does not rely on TCP's exponential back-off. It
@@ -43,15 +43,15 @@ class PeerLink {
     std::string greeting;         // the encoded handshake, sent first on every connection
   };
   // Called when the connection comes up or breaks. `refusal` is the peer's reason if it rejected the greeting
-  // (wire/greeting.h).
+  // (wire/greeting.h). A link without this function also logs nothing.
   using Tell = std::function<void(bool up, const std::string& refusal)>;
   PeerLink(event_base* base, Ends ends, PeerLinkOptions options, Tell tell);  // begins to connect at once
 
-  const std::string& peer() const { return ends_.peer; }
+  const Ends& ends() const { return ends_; }
   // Sets the handshake message (wire/greeting.h) for future connections.
   void set_greeting(const std::string& greeting) { ends_.greeting = greeting; }
-  const Address& to() const { return ends_.to; }
   bool up() const { return state_ == State::kUp; }
+  bool is_settled() const;                       // it has been up for a while, so the peer has accepted it
   uint64_t dropped() const { return dropped_; }  // messages dropped since the start
 
   void send(const Packet& packet);

@@ -14,6 +14,7 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr std::string_view kClientName = "dynamo-node";
+constexpr const char* kOrAllow = ", or accept the risk with --allow-unsynced";
 
 constexpr milliseconds kFirstPause{5};
 constexpr milliseconds kLongestPause{250};
@@ -157,10 +158,13 @@ RedisResult<std::string> RedisKeeper::read_settings() {
   if (!info) return tl::unexpected(info.error());
   const std::string policy(after(info->text, "maxmemory_policy:", "\r\n"));
   if (policy.starts_with("allkeys-")) {
-    return refused("maxmemory-policy " + policy, "noeviction", "it deletes acknowledged data when its memory is full");
+    return refused("its setting maxmemory-policy " + policy +
+                   " is refused: it deletes acknowledged data when its memory is full. Set it to noeviction");
   }
   if (after(info->text, "redis_mode:", "\r\n") == "cluster") {
-    return refused("cluster-enabled yes", "no", "what a node writes at once would have to be on one of its shards");
+    return refused(
+        "its setting cluster-enabled yes is refused: what a node writes at once would have to be on one of its shards. "
+        "Set it to no");
   }
   const auto setting = [this](std::string_view name) -> RedisResult<std::string> {
     const auto reply = link_.ask({"CONFIG", "GET", name});
@@ -172,21 +176,25 @@ RedisResult<std::string> RedisKeeper::read_settings() {
   for (const auto* each : {&append_only, &sync, &lazy}) {
     if (*each) continue;
     if (each->error().kind != RedisTrouble::Kind::kLasting) return tl::unexpected(each->error());
+    if (!options_.allow_unsynced)
+      return refused("it does not tell whether it syncs: " + each->error().what + ". Allow CONFIG GET" + kOrAllow);
     return "which does not tell what it keeps: " + each->error().what;
   }
   if (*append_only == "yes" && *sync != "no" && *lazy == "yes") {
-    return refused("no-appendfsync-on-rewrite yes", "no",
-                   fmt::format("appendfsync {} does not hold while it rewrites its file", *sync));
+    return refused("its setting no-appendfsync-on-rewrite yes is refused: appendfsync " + *sync +
+                   " does not hold while it rewrites its file. Set it to no");
   }
-  return durability_of(*append_only == "yes", *sync);
+  durability = durability_of(*append_only == "yes", *sync);
+  if (options_.allow_unsynced || (*append_only == "yes" && *sync == "always")) return durability;
+  return refused("it does not sync every write (" + durability + "). Set appendonly yes and appendfsync always" +
+                 kOrAllow);
 }
 
 // Returns the error for an unsafe Redis setting. The error is fatal only at start-up. A running node keeps retrying
 // until the operator fixes the setting, because the node's memory may hold the only copy of the data.
-tl::unexpected<RedisTrouble> RedisKeeper::refused(const std::string& setting, std::string_view instead,
-                                                  const std::string& why) const {
-  return tl::unexpected(RedisTrouble{fmt::format("its setting {} is refused: {}. Set it to {}", setting, why, instead),
-                                     image_.is_read() ? RedisTrouble::Kind::kRefusing : RedisTrouble::Kind::kLasting});
+tl::unexpected<RedisTrouble> RedisKeeper::refused(std::string why) const {
+  return tl::unexpected(
+      RedisTrouble{std::move(why), image_.is_read() ? RedisTrouble::Kind::kRefusing : RedisTrouble::Kind::kLasting});
 }
 
 }  // namespace node

@@ -50,8 +50,7 @@ class RedisKeeper {
   RedisResult<void> connect();
   RedisResult<void> find_no_other_node(Instant since);
   RedisResult<std::string> read_settings();
-  tl::unexpected<RedisTrouble> refused(const std::string& setting, std::string_view instead,
-                                       const std::string& why) const;
+  tl::unexpected<RedisTrouble> refused(std::string why) const;
 
   RedisLink& link_;
   const RedisOptions options_;

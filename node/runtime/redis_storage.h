@@ -31,6 +31,7 @@ struct RedisOptions {
   std::string name;  // this node's name, for log lines
   // Storage fails if Redis is unreachable or silent for longer than this.
   std::chrono::milliseconds timeout{10'000};
+  bool allow_unsynced = false;  // as Process::allow_unsynced
   Bug bug = Bug::kNone;
 };
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/base/holds.h"
 #include "node/runtime/image_reader.h"
 #include "node/runtime/log.h"
 #include "node/wire/resp.h"
@@ -37,12 +38,12 @@ ServerOptions server_options(const RuntimeOptions& options) {
   return server;
 }
 
-template <class... Cases>
-struct Overloaded : Cases... {
-  using Cases::operator()...;
-};
-template <class... Cases>
-Overloaded(Cases...) -> Overloaded<Cases...>;
+std::string encoded(Words greeting, std::string_view purpose = {}) {
+  if (!purpose.empty()) greeting.emplace_back(purpose);
+  std::string bytes;
+  resp::words(bytes, greeting);
+  return bytes;
+}
 
 }  // namespace
 
@@ -112,51 +113,55 @@ tl::expected<void, std::string> Runtime::load(std::array<size_t, kTables.size()>
   return {};
 }
 
+// Keeps the connections to the peers whose address is unchanged.
 void Runtime::set_links(const Links& links) {
-  std::map<std::string, Address> wanted;
-  for (const auto& [name, text] : links.to) {
-    if (name == options_.name) continue;
-    if (const auto parsed = Address::parse(text)) {
-      wanted.emplace(name, *parsed);
-    } else {
-      log_line(options_.name, fmt::format("no link to {}: {}", name, parsed.error()));
-    }
-  }
-  for (auto link = links_.begin(); link != links_.end();) {
-    const auto found = wanted.find(link->first);
-    const bool stays = found != wanted.end() && found->second.text() == link->second->to().text();
-    link = stays ? std::next(link) : links_.erase(link);
-  }
-  std::string greeting;
-  resp::words(greeting, {"PEER", options_.name,
-                         fmt::format("{:016x}{:016x}{}", options_.incarnation[0], options_.incarnation[1],
-                                     links.known.self.disk.is_null() ? "" : links.known.self.encode())});
+  const std::string life = fmt::format("{:016x}{:016x}{}", options_.incarnation[0], options_.incarnation[1],
+                                       links.known.self.disk.is_null() ? "" : links.known.self.encode());
+  greeting_ = {"PEER", options_.name, life};
   server_.know(links.known);
-  for (const auto& [name, to] : wanted) {
-    if (const auto known = links_.find(name); known != links_.end()) {
-      known->second->set_greeting(greeting);
+  std::vector<Peer> before = std::exchange(peers_, {});
+  const Directory linked_before = std::exchange(linked_, {});
+  for (const auto& [name, text] : links.to) {
+    const auto to = Address::parse(text);
+    if (!to) log_line(options_.name, fmt::format("no link to {}: {}", name, to.error()));
+    if (!to || name == options_.name || linked_.add(name) < peers_.size()) continue;
+    const NodeIndex known = linked_before.index(name);
+    if (known != Directory::kNobody && before[known].link->ends().to.text() == to->text()) {
+      peers_.push_back(std::move(before[known]));
       continue;
     }
-    PeerLink::Ends ends;
-    ends.self = options_.name;
-    ends.peer = name;
-    ends.to = to;
-    if (!address().is_wildcard() && address().family() == to.family()) ends.from = address();
-    ends.greeting = greeting;
+    PeerLink::Ends ends{options_.name, name, *to, std::nullopt, ""};
+    if (!address().is_wildcard() && address().family() == to->family()) ends.from = address();
     // Queue link up/down events ahead of the waiting client requests, so that the core does not forward a request over
     // a link that has just broken.
     const auto tell = [this, peer = name](bool up, const std::string& refusal) {
       inbox_.first.emplace_back(LinkChanged{peer, up, refusal});
     };
-    links_.emplace(name, std::make_unique<PeerLink>(loop_.get(), std::move(ends), options_.links, tell));
+    peers_.push_back({std::make_unique<PeerLink>(loop_.get(), std::move(ends), options_.links, tell), nullptr});
   }
-  linked_ = {};
-  links_by_index_.clear();
-  for (const auto& [name, link] : links_) {
-    linked_.add(name);
-    links_by_index_.push_back(link.get());
+  for (const Peer& peer : peers_) {
+    peer.link->set_greeting(encoded(greeting_));
+    if (peer.heartbeats) peer.heartbeats->set_greeting(encoded(greeting_, kHeartbeats));
   }
-  server_.expect_peers(links_.size());
+  server_.expect_peers(peers_.size());
+}
+
+// Heartbeats have a connection of their own, and leave at once. A busy node, or one behind a slow link, so does not
+// look dead. Unless both connections work, they share the fate of the other messages.
+void Runtime::send(Send& message) {
+  const NodeIndex index = linked_.index(message.to);
+  if (index == Directory::kNobody) {
+    if (message.to == options_.name) inbox_.first.emplace_back(PeerMessage{std::move(message.packet)});
+    return;
+  }
+  auto& [link, heartbeats] = peers_[index];
+  if (message.is_heartbeat && !heartbeats) {
+    heartbeats = std::make_unique<PeerLink>(loop_.get(), link->ends(), options_.links, nullptr);
+    heartbeats->set_greeting(encoded(greeting_, kHeartbeats));
+  }
+  if (!message.is_heartbeat || !link->up() || !heartbeats->is_settled()) return link->send(message.packet);
+  heartbeats->send(message.packet);
+  heartbeats->flush();
 }
 
 int Runtime::run() {
@@ -176,7 +181,7 @@ void Runtime::turn() {
   collect_from_storage();
   const Instant until = monotonic_now() + inbox_.admission.turn();
   for (int i = 0; i < kRoundsPerTurn && !inbox_.empty() && !halt_; ++i) round(until);
-  for (const auto& link : links_) link.second->flush();
+  for (const Peer& peer : peers_) peer.link->flush();
   server_.flush();
   set_alarm();
   look_at_the_queue();
@@ -226,7 +231,8 @@ void Runtime::round(Instant until) {
 }
 
 void Runtime::step(WallTime wall, Input&& input) {
-  if (steps_++ % kStepsPerClockRead == 0) now_ = monotonic_now();
+  // One input from a peer has many messages.
+  if (steps_++ % kStepsPerClockRead == 0 || holds<PeerMessage>(input)) now_ = monotonic_now();
   if (auto* request = std::get_if<ClientRequest>(&input)) inbox_.take_turn(now_, *request);
   effects_ = step_(now_, wall, std::move(input), std::move(effects_));
   for (Effect& effect : effects_) carry_out(effect);
@@ -237,13 +243,6 @@ void Runtime::collect_from_storage() {
 }
 
 void Runtime::carry_out(Effect& effect) {
-  const auto send = [this](Send& message) {
-    if (const NodeIndex peer = linked_.index(message.to); peer != Directory::kNobody) {
-      links_by_index_[peer]->send(message.packet);
-    } else if (message.to == options_.name) {
-      inbox_.first.emplace_back(PeerMessage{std::move(message.packet)});
-    }
-  };
   const auto reply = [this](Reply& answer) {
     if (served_ > 0 && answer.resp.starts_with("-BUSY")) --served_;
     server_.reply(std::move(answer));
@@ -255,10 +254,11 @@ void Runtime::carry_out(Effect& effect) {
       last_persist_ = item.number;
     }
   };
-  std::visit(Overloaded{send, reply, persist, [this](Links& links) { set_links(links); },
-                        [this](SetAlarm& alarm) { alarm_ = alarm.at; }, [this](Halt& halt) { halt_ = std::move(halt); },
-                        [this](const LogLine& line) { log(line.text); }},
-             effect);
+  std::visit(
+      Overloaded{[this](Send& message) { send(message); }, reply, persist, [this](Links& links) { set_links(links); },
+                 [this](SetAlarm& alarm) { alarm_ = alarm.at; }, [this](Halt& halt) { halt_ = std::move(halt); },
+                 [this](const LogLine& line) { log(line.text); }},
+      effect);
 }
 
 void Runtime::log(const std::string& text) {

@@ -15,7 +15,6 @@
 #include <atomic>
 #include <chrono>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -80,6 +79,7 @@ class Runtime {
   void look_at_the_queue();
   void collect_from_storage();
   void carry_out(Effect& effect);
+  void send(Send& message);
   void log(const std::string& text);
   void set_alarm();
   void set_links(const Links& links);
@@ -106,9 +106,13 @@ class Runtime {
   bool ready_ = false;  // the "ready" line has been logged
   std::atomic<bool> stop_asked_ = false;
   Server server_;
-  std::map<std::string, std::unique_ptr<PeerLink>> links_;
-  Directory linked_;  // finds a link faster than links_ does
-  std::vector<PeerLink*> links_by_index_;
+  struct Peer {
+    std::unique_ptr<PeerLink> link;
+    std::unique_ptr<PeerLink> heartbeats;  // opened for the first one
+  };
+  std::vector<Peer> peers_;  // in the order of linked_
+  Directory linked_;
+  Words greeting_;
   std::unique_ptr<StorageThread> storage_;
 };
 

@@ -156,8 +156,8 @@ void Server::pause_accepting(int listening_fd) {
   }
 }
 
-std::string Server::refusal_of(const std::string& name, const std::optional<Origin>& origin) const {
-  if (!good_name(name) || (name == options_.name && !origin)) {
+std::string Server::refusal_of(const std::string& name, const Origin& origin) const {
+  if (!good_name(name) || (name == options_.name && origin.disk.is_null())) {
     return fmt::format("ERR PEER {} is not the name of another node", name);
   }
   return known_.self.disk.is_null() ? "" : refusal(known_, options_.name, name, origin);
@@ -165,18 +165,18 @@ std::string Server::refusal_of(const std::string& name, const std::optional<Orig
 
 std::string Server::admit_peer(Connection& newcomer, const Greeting& greeting) {
   std::string why = refusal_of(greeting.name, greeting.origin);
-  // Close the peer's older connections, which a partition can leave half open for hours. But if an older connection is
-  // alive and comes from a different process, then two nodes have the same name. In that case, refuse the new
-  // connection.
-  for (const auto& entry : connections_) {
-    Connection& older = *entry.second;
-    if (!why.empty() || &older == &newcomer || older.peer() != greeting.name) continue;
-    if (older.greeting().life != greeting.life && older.is_alive()) {
-      why = refusal_of_second(greeting.name, older.greeting().origin, greeting.origin);
-    } else {
-      older.drop();
-    }
+  std::vector<Connection*> older;
+  for (const auto& [id, connection] : connections_) {
+    const Greeting& theirs = connection->greeting();
+    if (connection.get() == &newcomer || theirs.name != greeting.name) continue;
+    const bool same_process = theirs.life == greeting.life;
+    // If another process of that name is alive, two nodes have the same name.
+    if (why.empty() && !same_process && connection->is_alive())
+      why = refusal_of_second(greeting.name, theirs.origin, greeting.origin);
+    if (!same_process || theirs.for_heartbeats == greeting.for_heartbeats) older.push_back(connection.get());
   }
+  // Close the connections that the new one replaces, because a partition can leave them half open for hours.
+  if (why.empty()) std::ranges::for_each(older, &Connection::drop);
   if (!why.empty()) log_refusal(why);
   return why;
 }

@@ -62,7 +62,7 @@ class Server {
   void pause_accepting(int listening_fd);
   void add_listener(Fd fd);
   void limit_unread_replies();
-  std::string refusal_of(const std::string& name, const std::optional<Origin>& origin) const;
+  std::string refusal_of(const std::string& name, const Origin& origin) const;
   std::string admit_peer(Connection& newcomer, const Greeting& greeting);
   void log_refusal(const std::string& refusal);
 

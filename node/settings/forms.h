@@ -105,11 +105,12 @@ Form one_of(T Options::*field, const std::vector<std::pair<std::string, T>>& nam
 }
 inline Form on_off(bool Options::*field) { return one_of<bool>(field, {{"on", true}, {"off", false}}); }
 
-inline Form flag(bool Options::*field) {
+template <typename Owner>
+Form flag(bool Owner::*field) {
   return {.kind = Form::Kind::kSwitch,
-          .show = [=](const Options& o) { return std::string(o.*field ? "on" : "off"); },
+          .show = [=](const Options& o) { return std::string(at(o, field) ? "on" : "off"); },
           .take = [=](Options& o, const Texts& given) -> Verdict {
-            o.*field = given.front() == "true";
+            at(o, field) = given.front() == "true";
             return {};
           }};
 }

@@ -127,7 +127,7 @@ std::vector<Setting> promises() {
        .help = "N: the number of nodes that keep each key, its homes",
        .more = "A write that all N hold survives N-1 lost disks.",
        .form = forms::number(&Options::replicas, 1),
-       .otherwise = "3, or all if fewer",
+       .otherwise = "3, or all members while there are fewer",
        .example = "3"},
       {.name = "read-quorum",
        .argument = "R",
@@ -162,15 +162,17 @@ std::vector<Setting> storage() {
       {.name = "storage",
        .argument = "memory|lmdb|redis://…",
        .help = "memory: a restart loses everything; lmdb: acknowledged writes are on disk; redis://HOST:PORT[/DB] or "
-               "redis+unix:///PATH: a Redis that only this node uses, as durable as that Redis is",
-       .form = forms::text(&Process::storage),
-       .otherwise = "lmdb with --data",
-       .example = "lmdb"},
+               "redis+unix:///PATH: a Redis that only this node uses, with appendfsync always",
+       .form = forms::text(&Process::storage)},
       {.name = "data",
        .argument = "DIR",
-       .help = "The directory for this node's data, created if missing",
+       .help = "The directory of storage lmdb, created if missing",
        .form = forms::text(&Process::data),
+       .otherwise = "NAME.dynamo",
        .example = "/var/lib/dynamo/n1"},
+      {.name = "allow-unsynced",
+       .help = "Accept a Redis that does not sync every write, and so may lose acknowledged ones",
+       .form = forms::flag(&Process::allow_unsynced)},
   };
 }
 

@@ -55,15 +55,16 @@ Verdict good_ring(const Options& options) {
   return at_most(name + " of all members: points", points, "the number of slots,", kPoints);
 }
 
-// Checks that N does not exceed the number of peers, and that R and W do not exceed N.
+// Checks that a chosen N does not exceed the number of peers, and that a chosen R or W does not exceed N.
 Verdict good_quorums(const Options& options) {
   // A joining node has no list of peers to check against: it takes N, R and W from the cluster.
   const int peers = options.join.empty() ? static_cast<int>(options.peers.size()) : options.replicas;
-  if (Verdict verdict = at_most("replicas", options.replicas, "the number of peers,", peers); !verdict) return verdict;
-  if (Verdict verdict = at_most("read_quorum", options.read_quorum, "replicas", options.replicas); !verdict) {
+  if (Verdict verdict = at_most("replicas", options.asked.replicas, "the number of peers,", peers); !verdict)
     return verdict;
-  }
-  return at_most("write_quorum", options.write_quorum, "replicas", options.replicas);
+  const int replicas = std::min(options.replicas, peers);
+  if (Verdict verdict = at_most("read_quorum", options.asked.read_quorum, "replicas", replicas); !verdict)
+    return verdict;
+  return at_most("write_quorum", options.asked.write_quorum, "replicas", replicas);
 }
 
 Verdict good_experiment(const Options& options) {

@@ -11,13 +11,13 @@ namespace node {
 namespace {
 
 // Whether the command writes a plain value, and supersedes one that has a later wall clock time.
-bool clock_is_behind(const Command& command, const Record& local, int64_t wall_ms) {
+bool clock_is_behind(const Command& command, const Record& local, int64_t wall) {
   const bool versioned = command.kind == Command::Kind::kVput || command.kind == Command::Kind::kVdel;
   if (command.mode == Mode::kLin || !(versioned || command.plain_write())) return false;
   const Context superseded = versioned ? command.context.value_or(Context{}) : local.context;
   return std::any_of(local.siblings.begin(), local.siblings.end(), [&](const Sibling& sibling) {
     const auto* value = std::get_if<PlainValue>(&sibling.content);
-    return value != nullptr && value->wall_ms > wall_ms && superseded.contains(sibling.dot);
+    return value != nullptr && value->wall > wall && superseded.contains(sibling.dot);
   });
 }
 
@@ -37,7 +37,6 @@ void throw_away(const Command& command, Result<Applied>& applied) {
 
 void CoordinatorHooks::begin(Request& request) const { request.hooks.counts_copies = on_.planted(Bug::kCountCopies); }
 
-// Does not apply to reads: a sloppy read would immediately ask fallback nodes, which do not have the data.
 void CoordinatorHooks::shorten_hint_timeout(const Turn& turn, Request& request) const {
   if (request.state != Request::State::kReading && on_.rare_path("no-patience", request.id.n)) {
     request.hint_deadline = turn.now;
@@ -120,7 +119,7 @@ void CoordinatorHooks::replace_base(const std::string& key, Record& local) const
 // Replaces `applied`, the correct result of apply_write(), with a wrong one.
 void CoordinatorHooks::spoil_write(const Command& command, const Record& local, const Record* seen,
                                    const Coordinating& by, Result<Applied>& applied) {
-  if (on_.planted(Bug::kClockDecides) && clock_is_behind(command, local, by.wall_ms)) throw_away(command, applied);
+  if (on_.planted(Bug::kClockDecides) && clock_is_behind(command, local, by.wall)) throw_away(command, applied);
   if (on_.planted(Bug::kDoubleIncrement) && command.kind == Command::Kind::kCounterIncr) {
     Command anonymous = command;
     anonymous.session = {};

@@ -19,6 +19,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "node/base/error.h"
@@ -64,20 +65,20 @@ class ReplicaHooks {
   void treat_as_read(Access& access) const;
 
   // ---- handoff/
-  bool takes_over_handoff() const { return on_.has_plugin(plugin::Role::kHints); }
+  void withhold_hints(bool& sends) const { sends = sends && !on_.has_plugin(plugin::Role::kHints); }
   // Tests of hinted handoff need a node to keep what belongs to other nodes. Passing it on would hide that a hint was
   // delivered to the wrong node.
-  bool skips_readdressing() const { return on_.planted(Bug::kMisdeliverHints) || takes_over_handoff(); }
+  bool skips_readdressing() const { return on_.planted(Bug::kMisdeliverHints) || on_.has_plugin(plugin::Role::kHints); }
   void misdirect_hint(const Replica& replica, Instant now, NodeIndex& to) const;
   void expire_hints(Turn& turn, Replica& replica) const;
-  bool keeps_delivered_hint(const RequestId& id) const { return on_.rare_path("deliver-again", id.n); }
+  void keep_delivered_hint(const RequestId& id, bool& drops) const { drops &= !on_.rare_path("deliver-again", id.n); }
 
   // ---- antientropy/
   bool skips_slot(Slot slot) const { return on_.planted(Bug::kSkipRange) && slot >= kSkippedFrom; }
   void shorten_range(unsigned& end) const;
   bool takes_over_reaping() const { return on_.has_plugin(plugin::Role::kTombstones); }
-  void scan_all_slots(unsigned& slots) const;
-  void reap_early(bool& all_up, Duration& min_age, std::vector<NodeIndex>& voters) const;
+  void reap_early(unsigned& slots, bool& all_up, Duration& min_age) const;
+  void ask_nobody(std::vector<NodeIndex>& voters) const;
 
   // ---- reconfiguration/
   void trust_old_disk(bool& old) const;
@@ -85,11 +86,10 @@ class ReplicaHooks {
                          const Step& step) const;
   void serve_before_fetching(bool& gained) const;
   bool keeps_misplaced() const { return skips_readdressing() || on_.has_plugin(plugin::Role::kTables); }
-  // Erases the records of the slots in `moving` without waiting until their homes have them.
-  template <typename Moving, typename Drop>
-  bool drops_early(const std::map<Slot, Moving>& moving, Drop drop) const {
+  // Erases the records of the slots in `asked` without waiting until their homes have them.
+  bool drops_early(auto& asked, auto drop) const {
     if (!on_.planted(Bug::kJoinLosesRange)) return false;
-    for (const auto& entry : std::map<Slot, Moving>(moving)) drop(entry.first);  // drop() erases from `moving`
+    for (const auto& entry : std::exchange(asked, {})) drop(entry.first);
     return true;
   }
 

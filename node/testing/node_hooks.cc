@@ -44,9 +44,7 @@ bool NodeHooks::takes_message(Turn& turn, NodeIndex from, const Body& body) {
   return message != nullptr;
 }
 
-// Does not apply to sloppy reads: their coordinator would ask fallback nodes instead, which do not have the data.
 bool NodeHooks::delays_answer(const Turn& turn, NodeIndex from, const RequestId& id, const ReadRequest& read) {
-  if (read.hints) return false;
   // Coordinators that have counted equally many requests must not share their luck, or a key could go unanswered
   // through all of them.
   const uint64_t occasion = hash64(replica_.nodes().name(from), id.n);
@@ -95,11 +93,6 @@ void NodeHooks::before_settle(Turn& turn) {
 
 void NodeHooks::after_settle(Turn& turn) {
   if (part_) part_->after_settle(turn);
-}
-
-// A plug-in may have calls waiting although the node has emitted no effect.
-void NodeHooks::force_settle(bool& needed) const {
-  if (part_) needed = true;
 }
 
 }  // namespace node

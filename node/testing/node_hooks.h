@@ -35,7 +35,6 @@ class NodeHooks {
   // ---- Actions that waited for the disk
   void before_settle(Turn& turn);
   void after_settle(Turn& turn);
-  void force_settle(bool& needed) const;
 
  private:
   struct Question {

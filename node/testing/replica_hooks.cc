@@ -51,15 +51,15 @@ void ReplicaHooks::shorten_range(unsigned& end) const {
   if (on_.planted(Bug::kSkipRange)) end = std::min(end, kSkippedFrom);
 }
 
-void ReplicaHooks::scan_all_slots(unsigned& slots) const {
-  if (on_.planted(Bug::kReapEarly) || on_.planted(Bug::kExpireTombstones)) slots = kSlots;
-}
-
-void ReplicaHooks::reap_early(bool& all_up, Duration& min_age, std::vector<NodeIndex>& voters) const {
+void ReplicaHooks::reap_early(unsigned& slots, bool& all_up, Duration& min_age) const {
   if (!on_.planted(Bug::kReapEarly) && !on_.planted(Bug::kExpireTombstones)) return;
+  slots = kSlots;
   all_up = true;
   min_age = on_.planted(Bug::kReapEarly) ? Duration{0} : std::chrono::hours(1);
-  voters.clear();
+}
+
+void ReplicaHooks::ask_nobody(std::vector<NodeIndex>& voters) const {
+  if (on_.planted(Bug::kReapEarly) || on_.planted(Bug::kExpireTombstones)) voters.clear();
 }
 
 void ReplicaHooks::trust_old_disk(bool& old) const {

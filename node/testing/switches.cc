@@ -30,7 +30,7 @@ Options with_rare_paths(Options options) {
   if (one_of_three("sync-branches")) limits.sync_branches = 2;
   if (one_of_three("sync-items")) limits.sync_items = 16;
   if (one_of_three("sync-bytes")) limits.sync_bytes = 2'000;
-  if (one_of_three("page-bytes")) limits.page_bytes = 2'000;
+  if (one_of_three("page-bytes")) limits.batch_bytes = 2'000;
   if (one_of_three("reaped-at-once")) limits.reaped_at_once = 1;
   if (one_of_three("hint-batch")) options.hint_batch = 1;
   if (one_of_six("max-hint-bytes")) options.max_hint_bytes = 2'000;

@@ -116,7 +116,8 @@ using Input = std::variant<Start, Stored, ClientRequest, ClientGone, Refused, Pe
 struct Send {
   // The name of the receiving peer. If a node sends to its own name, the runtime queues the packet as a PeerMessage.
   std::string to;
-  Packet packet;  // lost without notice if the peer cannot be reached
+  Packet packet;              // lost without notice if the peer cannot be reached
+  bool is_heartbeat = false;  // it must not wait behind the other messages to that peer
 };
 // The change of reply mode that a client requested with CLIENT REPLY: none, ON, OFF or SKIP. The change already applies
 // to the current reply.
@@ -185,6 +186,8 @@ struct Turn {
   WallTime wall{0};
   Effects effects;
   Cause cause = {};  // the cause recorded for the next Persist
+
+  int64_t wall_ms() const { return std::chrono::floor<std::chrono::milliseconds>(wall).count(); }
 };
 
 }  // namespace node

@@ -2,7 +2,7 @@
 // (wire/message.h). Called with a FieldWriter, that function encodes; called with a FieldReader, it decodes.
 //
 // A field's type decides its encoding:
-//   number, Slot, bool               varint
+//   number, Slot, bool, time         varint
 //   string                           length, bytes
 //   list                             count, elements; a uint64_t in a list is encoded as a hash
 //   hash or digest                   8 bytes, big-endian, because a varint would be longer
@@ -16,9 +16,11 @@
 #include <cstdint>
 #include <string>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "node/base/bytes.h"
+#include "node/base/time.h"
 #include "node/ring/ring.h"
 
 namespace node {
@@ -52,6 +54,7 @@ class FieldWriter {
  private:
   void put(bool value) { w_.u64(value); }
   void put(uint64_t value) { w_.u64(value); }
+  void put(Instant time) { w_.u64(static_cast<uint64_t>(time.count())); }
   void put(Slot value) { w_.u64(value); }
   void put(const std::string& value) { w_.string(value); }
   void put(std::string_view value) { w_.string(value); }
@@ -111,6 +114,7 @@ class FieldReader {
  private:
   void get(bool& value) { value = r_.u64() != 0; }
   void get(uint64_t& value) { value = r_.u64(); }
+  void get(Instant& time) { time = Instant(static_cast<int64_t>(r_.u64())); }
   void get(Slot& value) {
     const uint64_t slot = r_.u64();
     if (slot >= kSlots) r_.fail();
@@ -149,6 +153,16 @@ class FieldReader {
 
   Reader& r_;
 };
+
+// Reads the fields of the alternative at position `index` into `into`. Returns false if it has no such alternative.
+template <size_t kIndex = 0, typename Variant>
+bool read_alternative(uint64_t index, Reader& r, Variant& into) {
+  if constexpr (kIndex < std::variant_size_v<Variant>) {
+    if (index != kIndex) return read_alternative<kIndex + 1>(index, r, into);
+    FieldReader{r}(into.template emplace<kIndex>());
+  }
+  return index < std::variant_size_v<Variant>;
+}
 
 // Estimates a message's encoded size from its strings, so that its buffer is allocated only once.
 class FieldSizes {

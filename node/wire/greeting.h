@@ -1,14 +1,13 @@
-// The greeting that opens a connection between nodes, `PEER name life`, and the rules for accepting it.
+// The greeting that opens a connection between nodes, `PEER name life [HEARTBEATS]`, and the rules for accepting it.
 //
-// `life` is the sender's incarnation (a random id, new at every start), followed by its cluster, disk and address. Old
-// nodes (version 0.1.0) use only the incarnation. The greeting lets the receiver detect three mistakes before it reads
+// `life` is the sender's incarnation (a random id, new at every start), followed by its cluster, disk and address. The
+// greeting lets the receiver detect three mistakes before it reads
 // any message: a node of another cluster, a second node with the same name, and a copied disk.
 //
 // These functions are pure. The runtime calls them for each new connection, with the data that the core published in
 // the Links effect (wire/effects.h).
 #pragma once
 
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -26,8 +25,7 @@ struct Origin {
   bool joins = false;   // the node wants to become a member, or may be one without knowing
 
   std::string encode() const;  // the text to append to the incarnation in a greeting
-  // Parses the last word of a greeting. Returns nullopt if the sender is an old version that states no origin.
-  static std::optional<Origin> decode(std::string_view word);
+  static Origin decode(std::string_view life);
   friend bool operator==(const Origin&, const Origin&) = default;
 };
 
@@ -40,11 +38,12 @@ struct KnownPeers {
 
 // Returns why the greeting of node `name` is rejected: a keyword for programs, then a sentence for people. Returns an
 // empty string if the greeting is accepted.
-std::string refusal(const KnownPeers& known, std::string_view self, std::string_view name,
-                    const std::optional<Origin>& origin);
+std::string refusal(const KnownPeers& known, std::string_view self, std::string_view name, const Origin& origin);
 // Returns the error for a connecting node whose name is already used by another live node.
-std::string refusal_of_second(std::string_view name, const std::optional<Origin>& first,
-                              const std::optional<Origin>& second);
+std::string refusal_of_second(std::string_view name, const Origin& first, const Origin& second);
+
+// The last word of the greeting of a connection that carries only heartbeats.
+inline constexpr std::string_view kHeartbeats = "HEARTBEATS";
 
 // The keywords that begin the error message for a rejected peer.
 inline constexpr std::string_view kStranger = "STRANGER";    // the sender belongs to another cluster

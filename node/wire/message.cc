@@ -18,18 +18,6 @@ constexpr std::array<std::string_view, sizeof...(Kinds)> names_of(const std::var
 }
 constexpr std::array kNames = names_of(static_cast<const Body*>(nullptr));
 
-template <size_t kIndex = 0>
-bool get_body(uint64_t kind, Reader& r, Body& body) {
-  if constexpr (kIndex == std::variant_size_v<Body>) {
-    return false;
-  } else {
-    if (kind != kIndex) return get_body<kIndex + 1>(kind, r, body);
-    FieldReader reader(r);
-    reader(body.emplace<kIndex>());
-    return r.done();
-  }
-}
-
 // Encodes a request id. A background message, which belongs to no client request, has request number 0. Its id is
 // encoded without the incarnation, to save 16 bytes.
 void put(Writer& w, const RequestId& id) {
@@ -72,7 +60,7 @@ bool decode(std::string_view packet, Message& message) {
   message.id = get_id(r);
   message.epoch = r.u64();
   message.from += r.string();
-  return r.ok() && get_body(kind, r, message.body);
+  return r.ok() && read_alternative(kind, r, message.body) && r.done();
 }
 
 size_t kind_number(std::string_view packet) {

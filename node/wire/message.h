@@ -149,22 +149,11 @@ struct SyncWant {
   std::vector<std::pair<Slot, uint64_t>> hashes;
   static void fields(auto& wire, auto& m) { wire(m.hashes); }
 };
-// Versions before 0.6.0 refill a lost disk with these two, in place of Fetch and Fetched.
-struct SyncPull {
-  static constexpr std::string_view kKind = "SYNC.PULL";
-  std::string next;                                // storage key to begin at; empty: from the start
-  Slot until = kSlots - 1;                         // the last hash slot that this request covers
-  std::vector<std::pair<Slot, uint64_t>> digests;  // sorted by slot; slots that are empty at the sender are omitted
-  static void fields(auto& wire, auto& m) { wire(m.next, m.until, m.digests); }
-};
-struct SyncPage {
-  static constexpr std::string_view kKind = "SYNC.PAGE";
-  Actor incarnation;      // the sender's incarnation
-  bool complete = false;  // the sender has lost none of the writes that it acknowledged
-  std::string asked;      // the field `next` of the SyncPull that this page answers
-  std::string next;       // where the next pull should begin; empty: no more records
-  std::vector<std::pair<std::string, std::string>> records;  // pairs of a key and its record
-  static void fields(auto& wire, auto& m) { wire(m.incarnation, m.complete, m.asked, m.next, m.records); }
+// Holds the place in Body of a kind that no longer exists, so that the later kinds keep their numbers.
+template <int kNumber>
+struct Unused {
+  static constexpr std::string_view kKind = {};
+  static void fields(auto& /*wire*/, auto& /*m*/) {}
 };
 // Tombstones to be erased (antientropy/reaper.h), as storage keys and digests.
 using Tombstones = std::vector<std::pair<std::string, uint64_t>>;
@@ -283,7 +272,7 @@ struct Fetch {
   uint64_t bytes = 0;   // size limit for the answer
   std::string next;     // storage key at which to resume in the first slot; empty: at the slot's start
   std::vector<std::pair<Slot, uint64_t>> slots;  // the requested slots, each with the digest of the sender's own copy
-  // Asks instead for the hints of all keys of which the sender is a home. Versions before 0.7.0 drop such a request.
+  // Asks instead for the hints of all keys of which the sender is a home.
   bool hints = false;
   static void fields(auto& wire, auto& m) {
     wire(m.number, m.bytes, m.next, m.slots);
@@ -296,7 +285,7 @@ struct Fetched {
   uint64_t slots = 0;     // how many of the requested hash slots this page completes
   std::string next = {};  // storage key at which to resume in the first incomplete slot
   std::vector<std::pair<std::string, std::string>> records = {};  // pairs of a storage key and its record
-  bool recovering = false;  // the sender may lack writes that it acknowledged. Versions before 0.6.0 drop such a page
+  bool recovering = false;                                        // the sender may lack writes that it acknowledged
   static void fields(auto& wire, auto& m) {
     wire(m.number, m.slots, m.next, m.records);
     wire.last_if_set(m.recovering);
@@ -304,7 +293,7 @@ struct Fetched {
 };
 // A node sends this if it holds records of hash slots that it does not own. The receiver is an owner of those slots.
 // The message has one digest per slot, so that the owner can tell whether it has the same records
-// (reconfiguration/misplaced.h).
+// (handoff/misplaced.h).
 struct MisplacedHeld {
   static constexpr std::string_view kKind = "STRAYS";
   std::vector<std::pair<Slot, uint64_t>> slots;
@@ -326,8 +315,7 @@ struct DiskAge {
   friend bool operator==(const DiskAge&, const DiskAge&) = default;
   static void fields(auto& wire, auto& m) { wire(m.disk, m.life, m.age); }
 };
-// A node's description of itself, sent on first contact, after a change, and periodically. Old nodes (version 0.1.0)
-// never send Hello and ignore it, so receiving one also shows that the sender supports the current formats.
+// A node's description of itself, sent on first contact, after a change, and periodically.
 struct Hello {
   static constexpr std::string_view kKind = "HELLO";
   DiskAge mine;
@@ -355,7 +343,7 @@ struct PartMessage {
 };
 
 using Body = std::variant<Heartbeat, WriteRequest, WriteReply, ReadRequest, ReadReply, Repair, Forward, ForwardReply,
-                          SyncGroups, SyncSlots, SyncBranches, SyncLeaves, SyncWant, SyncPull, SyncPage, ReapAsk,
+                          SyncGroups, SyncSlots, SyncBranches, SyncLeaves, SyncWant, Unused<13>, Unused<14>, ReapAsk,
                           ReapAgree, Reap, Gossip, NewTable, Join, Prepare, Promise, Accept, Accepted, Fetch, Fetched,
                           MisplacedHeld, MisplacedKnown, Hello, PartMessage>;
 struct Message {

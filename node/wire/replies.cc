@@ -18,11 +18,13 @@ std::string bulk_reply(std::string_view text) {
   return resp;
 }
 
-std::string error_reply(const Error& error) {
+std::string error_line(std::string_view line) {
   std::string resp;
-  resp::error(resp, to_line(error));
+  resp::error(resp, line);
   return resp;
 }
+
+std::string error_reply(const Error& error) { return error_line(to_line(error)); }
 
 std::string error_reply(std::string text) { return error_reply(Error{Error::Kind::kBadRequest, std::move(text)}); }
 

@@ -10,6 +10,7 @@
 namespace node {
 
 std::string ok_reply();
+std::string error_line(std::string_view line);  // for an error whose first word is in `line` already
 std::string bulk_reply(std::string_view text);
 std::string error_reply(const Error& error);
 std::string error_reply(std::string text);  // encodes "-ERR text", the reply to a wrong request

@@ -79,9 +79,9 @@ TEST_F(PlantedTree, TheCoreMayNotKnowItsAdapter) {
 }
 
 TEST_F(PlantedTree, EqualsInsideTheNodeMayNotKnowEachOther) {
-  write("node/handoff/hints.h", "");
-  write("node/antientropy/merkle_sync.cc", "#include \"node/handoff/hints.h\"\n");
-  EXPECT_THAT(violations(), ElementsAre(HasSubstr("node/antientropy may not include node/handoff")));
+  write("node/commands/snapshot.h", "");
+  write("node/coordinator/reading.cc", "#include \"node/commands/snapshot.h\"\n");
+  EXPECT_THAT(violations(), ElementsAre(HasSubstr("node/coordinator may not include node/commands")));
 }
 
 TEST_F(PlantedTree, MembershipMayNotKnowTheReplicaThatUsesIt) {

@@ -162,7 +162,8 @@ Result<Servers> nodes(const Scratch& scratch, Storage storage, int count, const 
       if (auto started = start_redis(stores, servers.beneath, scratch, false); !started) {
         return tl::unexpected(started.error());
       }
-      argv.insert(argv.end(), {"--storage", fmt::format("redis://127.0.0.1:{}", stores.ports.back())});
+      argv.insert(argv.end(),
+                  {"--storage", fmt::format("redis://127.0.0.1:{}", stores.ports.back()), "--allow-unsynced"});
     } else if (storage == Storage::kLmdb) {
       const std::string directory =
           data.empty() ? (scratch.path() / fmt::format("{}-{}", name, servers.ports[0])).string() : data;

@@ -31,7 +31,7 @@ trap finish EXIT
 port=$(/usr/bin/python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')
 peers=n1=127.0.0.1:$port,n2=127.0.0.2:$port,n3=127.0.0.3:$port
 for name in n1 n2 n3; do
-  "$program" --name $name --peers "$peers" 2>"$logs/$name" &
+  "$program" --storage memory --name $name --peers "$peers" 2>"$logs/$name" &
   nodes+=($!)
 done
 until [[ $(redis-cli -p "$port" RING UP 2>/dev/null | grep -c '^n') == 3 ]]; do

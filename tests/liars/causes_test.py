@@ -24,12 +24,12 @@ PLANTED = {
     "misdeliver-hints": ("n3 handed its hint off to n1, which is not a replica", {"slow-links", "lose-disk"}),
     "no-anti-entropy": ("had not reached n1 and n4, and anti-entropy did not repair", {"start-partition"}),
     "persist-late": ("n3 acknowledged a replicated write before storing it", set()),
-    "reap-early": ("n6 dropped the tombstone", {"pause"}),
+    "reap-early": ("n3 dropped the tombstone", {"lose-messages"}),
     "repair-with-first-reply": ("n2's copy was overwritten by read repair", {"slow-links"}),
     "reuse-actor": ("n2 stored it under the same version id", {"lose-disk"}),
     "reuse-request-ids": ("got its OK from n6, only .* after that node was restarted", {"kill"}),
     "show-early": ("n5 restarted without the write of v0.1, which it had not synced", {"kill"}),
-    "skip-range": ("n1 restarted without the write of v0.1, and anti-entropy did not repair", {"lose-disk"}),
+    "skip-range": ("had not reached n1, and anti-entropy did not repair", {"start-partition"}),
     "stale-table": ("n3 last reported version 2", set()),
 }
 

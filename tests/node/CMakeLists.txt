@@ -24,6 +24,7 @@ add_executable(node_test
   scenarios/availability_test.cc
   scenarios/backup_test.cc
   scenarios/behind_test.cc
+  scenarios/bounds_test.cc
   scenarios/cart_test.cc
   scenarios/connection_test.cc
   scenarios/cost_test.cc
@@ -49,6 +50,8 @@ add_executable(node_test
   scenarios/set_test.cc
   scenarios/siblings_test.cc
   scenarios/sick_node_test.cc
+  scenarios/sloppy_read_test.cc
+  scenarios/slow_link_test.cc
   scenarios/tombstone_test.cc
   scenarios/transfer_test.cc
   sim/sim_test.cc

@@ -52,7 +52,7 @@ class Nodes:
         with open(self.folder / f"n{node}.log", "w") as log:
             self.processes[node] = subprocess.Popen(
                 [PROGRAMS / "dynamo-node", "--name", f"n{node}", "--peers", peers, "--suspect-after", "20000",
-                 "--max-queue-delay", "30000", *flags], stderr=log, **options)
+                 "--max-queue-delay", "30000", *flags], stderr=log, cwd=self.folder, **options)
         self.resources.callback(self.processes[node].wait)
         self.resources.callback(self.processes[node].kill)
 
@@ -134,16 +134,15 @@ def test_a_node_refuses_damage_that_it_cannot_repair_and_loses_nothing(folder, r
 
 def test_the_first_node_of_a_grown_cluster_rejoins_it_without_its_disk(folder, resources):
     nodes = Nodes(folder, resources, 1)
-    nodes.spawn(1, "--mode", "strict")
+    nodes.spawn(1, "--mode", "strict", "--storage", "memory")
     for node in (2, 3):
         joiner = subprocess.Popen([PROGRAMS / "dynamo-node", "--name", f"n{node}", "--join", f"{nodes.ip}:7001",
-                                   "--listen", f"{nodes.ip}:{7000 + node}"], stderr=subprocess.DEVNULL)
+                                   "--listen", f"{nodes.ip}:{7000 + node}"], cwd=folder, stderr=subprocess.DEVNULL)
         resources.callback(joiner.wait)
         resources.callback(joiner.kill)
-    until(lambda: nodes.ask(1, "ADMIN", "QUORUMS", 3, 2, 2) == b"+OK")
     until(lambda: nodes.ask(2, "SET", "k", "v", "W", 3) == b"+OK")
     nodes.stop(1)
-    nodes.spawn(1, "--mode", "strict")
+    nodes.spawn(1, "--mode", "strict", "--storage", "memory")
     until(lambda: nodes.ask(1, "GET", "k", "R", 1) == b"v")
 
 
@@ -204,7 +203,7 @@ def test_a_pipeline_of_the_largest_values_is_answered_also_after_small_ones(thre
 @pytest.mark.slow
 def test_clients_that_never_read_fit_under_a_cap_on_memory(folder, resources):
     one = Nodes(folder, resources, 1)
-    one.spawn(1, preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_AS, (700 * MB, 700 * MB)))
+    one.spawn(1, "--storage", "memory", preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_AS, (700 * MB, 700 * MB)))
     one.write(1, "large", b"x" * MB)
     for connection in [one.connect(1) for _ in range(20)]:
         connection.setblocking(False)

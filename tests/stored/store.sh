@@ -61,11 +61,12 @@ write() { # PREFIX: writes every kind of data to keys with this prefix
   ask 1 VPUT "$1:siblings" beside W 3
 }
 
+export DYNAMO_NODE_ALLOW_UNSYNCED=true
 redis-server --port 6379 --save '' --dir "$work" >/dev/null &
 start 1 --data "$work/n1"
 start 2 --storage redis://127.0.0.1:6379
-start 3
-start 4
+start 3 --storage memory
+start 4 --storage memory
 for each in 1 2 3 4; do await ask "$each" EXISTS nothing MODE strict; done
 write early >/dev/null
 kill "${pid[1]}" # n1 is restarted, which moves its write-ahead log's entries into LMDB

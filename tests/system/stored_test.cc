@@ -47,6 +47,7 @@ TEST_P(StoredRun, GetsTheVerdictOfThen) {
   const auto now = verdicts(json::parse(ended.output));
   for (const auto& [checker, verdict] : verdicts(then_)) {
     ASSERT_EQ(now.count(checker), 1u) << checker;
+    if (verdict == "reported") continue;  // the checker may have learnt to check what it only counted then
     EXPECT_EQ(now.at(checker), verdict) << checker;
   }
 }

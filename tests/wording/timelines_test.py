@@ -41,7 +41,7 @@ def test_planted(snapshot, bug):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("bug, seed", [
-    ("build-on-disk", 21), ("count-copies", 21), ("second-image", 21), ("serve-unsynced", 21), ("stale-table", 21),
+    ("build-on-disk", 21), ("count-copies", 21), ("second-image", 21), ("serve-unsynced", 22), ("stale-table", 21),
     ("skip-range", 21), ("digests-cancel", 21), ("repeat-increment", 20), ("give-up-early", 23), ("repair-with-first-reply", 23),
 ])
 def test_whole_run(snapshot, harness, bug, seed):

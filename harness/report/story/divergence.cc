@@ -81,10 +81,10 @@ const Change* birth_of_winner(const KeyLife& life, const Operation& add, const C
     if (change.record.context.contains(first_version)) continue;
     for (const node::Sibling& version : change.record.siblings) {
       const auto* cart = std::get_if<node::WholeCart>(&version.content);
-      if (cart == nullptr || cart->wall_ms <= latest || replaces(*first, version.dot)) continue;
+      if (cart == nullptr || cart->wall <= latest || replaces(*first, version.dot)) continue;
       if (!loss.record.context.contains(version.dot)) continue;
       birth = &change;
-      latest = cart->wall_ms;
+      latest = cart->wall;
     }
   }
   return birth;

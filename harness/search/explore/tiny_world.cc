@@ -7,8 +7,8 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/base/random.h"
-#include "node/antientropy/recovery.h"
 #include "node/base/hash.h"
+#include "node/reconfiguration/transfer.h"
 #include "node/replica/journal.h"
 #include "node/testing/runtime_hooks.h"
 #include "node/wire/message.h"
@@ -22,8 +22,8 @@ using sim::draw;
 
 constexpr const char* kKey = "c";
 constexpr node::Instant kNow{1'000'000'000};
-constexpr node::WallTime kWall{1'700'000'000'000};
-constexpr node::WallTime kHour{3'600'000};
+constexpr node::WallTime kWall = std::chrono::seconds(1'700'000'000);
+constexpr node::WallTime kHour = std::chrono::hours(1);
 constexpr node::ClientId kObserver = 1;
 // Each operation gets its own client id, so that requests can overtake each other.
 constexpr node::ClientId kFirstClient = 2;
@@ -64,7 +64,7 @@ TinyWorld::TinyWorld(const ExploreSettings& settings)
     // Mark the disk as already holding all of the node's data. Otherwise the node would treat the disk as new, and
     // refuse strict-quorum reads for a while.
     Member& m = member(node);
-    m.disk.write(node::Persist{1, node::Table::kState, node::Recovery::kCompleteKey, std::string()});
+    m.disk.write(node::Persist{1, node::Table::kState, node::Transfer::kCompleteKey, std::string()});
     m.disk.begin_sync();
     m.disk.finish_sync();
     start(node);

@@ -10,6 +10,7 @@
 #include "harness/search/fuzz/strategy.h"
 #include "harness/session/parallel/children.h"
 #include "nemesis/nemesis.h"
+#include "nemesis/track.h"
 
 namespace harness {
 
@@ -80,7 +81,7 @@ void draw_large_values(RunSettings& s, const System& system, Random& random) {
   s.cluster.value_padding = random.chance(30) ? room : 1 + static_cast<int>(random.below(room) >> random.below(10));
   s.cluster.dynamo.rare_paths = 0;
   s.cluster.spares = 0;
-  s.nemeses = {one_of<std::string>({"partition", "kill", "pause"}, random)};
+  s.nemeses = {one_of<std::string>({"partition", "kill", "pause", "lose-disk"}, random)};
   s.kill_targets.clear();
   s.keys = 3;
   spread_over_the_run(20, s);
@@ -93,8 +94,18 @@ void vary_registers(RunSettings& s, const SwarmFrame& frame, const System& syste
   if (frame.workload.empty() && random.chance(30)) varied.workload = "register-delete";
   if (varied.workload == "register-delete" && !s.cluster.linearizable() && random.chance(50))
     varied.cluster.plain = true;
-  if (frame.flags.empty() && !s.require_availability && random.chance(5)) draw_large_values(varied, system, random);
+  if (frame.flags.empty() && !s.require_availability && random.chance(15)) draw_large_values(varied, system, random);
   if (is_possible(varied, system)) s = std::move(varied);
+}
+
+// Narrow links matter mostly to large values.
+void draw_narrow_links(RunSettings& s, const SwarmFrame& frame, const System& system) {
+  Random random = nemesis::random_of("bandwidth", s.cluster.seed);
+  if (s.schedule || s.require_availability || !frame.plugin_file.empty()) return;
+  if (!random.chance(s.cluster.value_padding > 0 ? 75 : 3)) return;
+  RunSettings narrow = s;
+  narrow.nemeses.emplace_back("narrow-links");
+  if (is_possible(narrow, system)) s = std::move(narrow);
 }
 
 class BuiltInStrategy : public SearchStrategy {
@@ -137,6 +148,7 @@ class BuiltInStrategy : public SearchStrategy {
     draw_redis(s, system_, random);
     if (s.cluster.storage != Storage::kRedis) focus_some_seeds(s, frame, system_, random);
     vary_registers(s, frame, system_, random);
+    draw_narrow_links(s, frame, system_);
   }
 
   // What expires is a tombstone or a hint, and either can make up for the loss of the other.

@@ -97,9 +97,8 @@ void Program::take_turn() {
   const Instant monotonic = clock_.monotonic(world.time());
   const uint64_t calls = kernel_.calls;
   // Its streams are served between turns: a thread that fills one waits. What it has sent calms the watchdog.
-  const auto rest =
-      started_->supervisor->run({monotonic, clock_.wall(world.time()) + monotonic % std::chrono::milliseconds(1)},
-                                [this] { return std::exchange(kernel_.user->has_sent, false); });
+  const auto rest = started_->supervisor->run({monotonic, clock_.wall(world.time()) + monotonic % node::WallTime(1)},
+                                              [this] { return std::exchange(kernel_.user->has_sent, false); });
   if (kernel_.is_held) return hand_over();
   if (!rest.refusal.empty()) {
     const std::string thread = started_->supervisor->describe_last_thread();

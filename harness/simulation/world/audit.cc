@@ -4,6 +4,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "harness/simulation/world/quorums.h"
 #include "node/base/hash.h"
 #include "node/reconfiguration/paxos.h"
 #include "node/replica/replica.h"
@@ -30,13 +31,13 @@ uint64_t hash_of(const node::Actor& actor, uint64_t n, uint64_t seed) {
 
 uint64_t hash_of(const node::Content& content) {
   if (const auto* plain = std::get_if<node::PlainValue>(&content)) {
-    return hash64(plain->bytes, static_cast<uint64_t>(plain->wall_ms));
+    return hash64(plain->bytes, static_cast<uint64_t>(plain->wall));
   }
   if (const auto* line = std::get_if<node::CartLine>(&content)) {
     return hash64(line->item, static_cast<uint64_t>(line->quantity));
   }
   const auto& cart = std::get<node::WholeCart>(content);
-  uint64_t hash = static_cast<uint64_t>(cart.wall_ms);
+  uint64_t hash = static_cast<uint64_t>(cart.wall);
   for (const node::CartEntry& entry : cart.entries) {
     hash = hash_of(entry.tag.actor, entry.tag.n, hash64(entry.line.item, hash));
   }
@@ -77,7 +78,13 @@ const Audit::Copy* Audit::on_send(int from, int to, const node::Packet& packet) 
 }
 
 void Audit::on_persist(int node, const node::Persist& persist, uint64_t value_hash) {
-  if (!persist.value) return;
+  if (!persist.value) {
+    // A node may hand a write on to the key's homes, and erase it, before its acknowledgement is due.
+    if (persist.table != node::Table::kRecords) return;
+    std::erase_if(copies_[static_cast<size_t>(node)],
+                  [&](const Copy& copy) { return copy.key == persist.key && has_on_disk(node, copy); });
+    return;
+  }
   switch (persist.table) {
     case node::Table::kRecords:
       return on_record(node, persist.key, *persist.value, value_hash);
@@ -91,6 +98,25 @@ void Audit::on_persist(int node, const node::Persist& persist, uint64_t value_ha
       }
       return;
   }
+}
+
+void Audit::on_early_answer(int node, const std::string& reply) {
+  const bool coordinated = meta_field(reply, "\r\ncoordinator\r\n$") == nodes_[static_cast<size_t>(node)];
+  if (coordinated && !meta_field(reply, "\r\ndown\r\n$").empty())
+    broke_(node,
+           "let a fallback answer for a home, although it had only just started and could not know that it is down");
+}
+
+Audit::Batch Audit::batch_in(const node::Packet& packet) {
+  node::Message message;
+  if (!node::decode(packet, message)) return {};
+  if (const auto* write = std::get_if<node::WriteRequest>(&message.body)) {
+    const bool is_hint = write->left_ms == 0 && !Record::decoded(write->delta).empty();
+    if (is_hint) return {hash64(write->delta, hash64(write->key, message.epoch)), 1};
+  }
+  const auto* page = std::get_if<node::Fetched>(&message.body);
+  // The network may duplicate the request for a page.
+  return page != nullptr && !page->records.empty() ? Batch{hash64(packet), 2} : Batch();
 }
 
 // ---- Invariant: a node acknowledges only what is on its disk

@@ -4,6 +4,8 @@
 //   On disk first         a node acknowledges a write, a Paxos promise or a vote only after it is on the node's disk
 //   Unique names          a node never gives two updates the same identifier (dot, counter version or tag)
 //   One table per epoch   nodes never store two different routing tables for the same epoch
+//   Down after silence    a node that has just started has had no time to learn that a home is down
+//   Sent once             a node does not repeat hints or fetched records that still wait for a slow link
 #pragma once
 
 #include <array>
@@ -44,6 +46,14 @@ class Audit {
   // Called before the write is durable. `value_hash` is a hash of its value.
   void on_persist(int node, const node::Persist& persist, uint64_t value_hash);
   void on_lost_disk();
+  void on_early_answer(int node, const std::string& reply);  // the node has run for less than two heartbeats
+
+  // The records that a message moves in the background.
+  struct Batch {
+    uint64_t payload = 0;   // their hash; 0: it moves none
+    size_t max_copies = 0;  // how many such messages may wait for one link
+  };
+  static Batch batch_in(const node::Packet& packet);
 
  private:
   struct Table {

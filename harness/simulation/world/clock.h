@@ -14,7 +14,7 @@ namespace harness::sim {
 class Clock {
  public:
   // The wall time at which every simulation starts: 2023-11-14.
-  static constexpr node::WallTime kEpoch{1'700'000'000'000};
+  static constexpr node::WallTime kEpoch = std::chrono::seconds(1'700'000'000);
 
   // Returns the reading of this node's monotonic clock at simulation time `now`.
   node::Instant monotonic(node::Instant now) const { return shown_ + scaled(now - since_); }

@@ -5,8 +5,8 @@
 // Modelled: latency between two bounds, loss, duplication, one-way cuts, links that are slower by a fixed time, and
 // delivery either in order for each pair of nodes (as over one TCP connection) or in any order.
 //
-// Not modelled: bandwidth and its queues, and partly transmitted messages. Each message is lost independently, whereas
-// TCP would lose the rest of the connection too. Nodes must tolerate this harsher model.
+// Bandwidth is in narrow_links.h. Not modelled: partly transmitted messages. Each message is lost independently,
+// whereas TCP would lose the rest of the connection too. Nodes must tolerate this harsher model.
 #pragma once
 
 #include <cstddef>

@@ -4,9 +4,9 @@
 #include <charconv>
 #include <iterator>
 
-#include "node/antientropy/recovery.h"
 #include "node/base/contains.h"
 #include "node/base/hash.h"
+#include "node/reconfiguration/transfer.h"
 #include "node/replica/replica.h"
 
 namespace harness::sim {
@@ -104,7 +104,7 @@ uint64_t Quorums::stored_epoch(int node) const {
 bool Quorums::is_complete(int node) const {
   if (const auto late = refetching_.find(node); late != refetching_.end() && late->second <= epoch_) return false;
   return outdated_.count(node) == 0 &&
-         disk_of_(node).find(node::Table::kState, node::Recovery::kCompleteKey) != nullptr;
+         disk_of_(node).find(node::Table::kState, node::Transfer::kCompleteKey) != nullptr;
 }
 
 // ---- Which nodes have a write
@@ -185,7 +185,7 @@ void Quorums::on_persist(int node, const node::Persist& persist) {
     use(node::RoutingTable::decode(r));
     if (refetching_.count(node) > 0 && stored_epoch(node) >= refetching_[node]) refetching_.erase(node);
     pending = {persist.number, "has a new routing table"};
-  } else if (persist.key == node::Recovery::kCompleteKey) {
+  } else if (persist.key == node::Transfer::kCompleteKey) {
     outdated_.erase(node);
     const bool again = !ever_complete_.insert(node).second;
     if (again && (in_transition_ || stored_epoch(node) < epoch_))

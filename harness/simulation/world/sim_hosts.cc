@@ -76,8 +76,7 @@ SimHosts::Status SimHosts::start(const std::string& host, const std::vector<std:
     line->options.plug = *part;
   }
   if (line->storage == node::StorageKind::kRedis && redis_of(node) == nullptr) {
-    const node::RedisOptions options{.address = line->redis, .name = host, .bug = line->options.bug};
-    redis_[node] = std::make_unique<RedisHost>(world_, node, options);
+    redis_[node] = std::make_unique<RedisHost>(world_, node, node::redis_options(*line));
   }
   if (line->storage == node::StorageKind::kMemory) forgetful_.insert(node);
   world_.configure(node, std::move(line->options));
@@ -125,6 +124,10 @@ nemesis::Applied SimHosts::apply(const nemesis::FaultEvent& event) {
     case Action::kSlowLinks:
     case Action::kFastLinks:
       slow_links(event.cuts, event.delay);
+      break;
+    case Action::kNarrowLinks:
+    case Action::kWideLinks:
+      narrow_links(event);
       break;
     case Action::kLoseMessages:
     case Action::kHoldMessages:
@@ -232,6 +235,13 @@ void SimHosts::slow_links(const std::vector<nemesis::Cut>& links, Duration delay
   set(links, delay);
   slow_ = links;
   if (links.empty()) measured(checkers::kDelayedMessages, world_.network().take_delayed());
+}
+
+void SimHosts::narrow_links(const nemesis::FaultEvent& event) {
+  std::set<NarrowLinks::Direction> directions;
+  for (const nemesis::Cut& link : event.cuts) directions.emplace(number(link.from), number(link.to));
+  world_.narrow_links().set(directions, event.kilobits_per_second);
+  if (directions.empty()) measured(checkers::kThrottledPackets, world_.narrow_links().take_throttled());
 }
 
 void SimHosts::intercept(const nemesis::FaultEvent& event) {

@@ -57,6 +57,7 @@ class SimHosts : public Hosts {
   void set_cuts(const std::vector<nemesis::Cut>& cuts);
   void set_network(const nemesis::FaultEvent& event);
   void slow_links(const std::vector<nemesis::Cut>& links, Duration delay);
+  void narrow_links(const nemesis::FaultEvent& event);
   void intercept(const nemesis::FaultEvent& event);
   void kill(int node);
   void restart(int node);

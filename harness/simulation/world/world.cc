@@ -128,6 +128,9 @@ void World::answer(int node, const node::Reply& reply) {
   if (question == questions_.end()) return;  // the client has hung up
   const OnReply tell = std::move(question->second.reply);
   if (const Question& asked = question->second; setup_.audited) {
+    const Machine& m = machine(node);
+    if (m.clock.monotonic(now()) - m.started < 2 * m.options.heartbeat_interval)
+      audit_.on_early_answer(node, reply.resp);
     quorums_.on_answer(node, asked.words, reply.resp);
     steady_.on_answer(node, asked.words, reply.resp, asked.before, machine(node).clock.monotonic(now()));
   }
@@ -145,6 +148,7 @@ void World::crash(int node) {
   m.core.reset();
   m.paused = false;
   m.sockets.clear();
+  narrow_links_.disconnect(node);
   m.disk.lose_power(draw(setup_.seed, {kCrash, static_cast<uint64_t>(node), m.starts}));
   std::vector<OnReply> broken;
   for (auto question = questions_.begin(); question != questions_.end();) {
@@ -166,6 +170,7 @@ void World::start(int node) {
   Machine& m = machine(node);
   if (m.core != nullptr || (m.options.peers.empty() && m.options.join.empty())) return;
   ++m.starts;
+  m.started = m.clock.monotonic(now());
   m.links = {};
   m.broken_links.clear();
   m.last_persist = 0;
@@ -479,8 +484,21 @@ void World::send(int node, node::Send& send) {
       node, to, machine(node).starts, kind, background ? 0 : causes_.at(id_hash, cause_), std::move(send.packet)};
   if (fate == Fate::kHold)
     held_.push_back(std::move(message));
+  else if (fate == Fate::kPass && !cut && !send.is_heartbeat && narrow_links_.has({node, to}))
+    throttle(std::move(message));  // heartbeats have a connection of their own
   else if (fate == Fate::kPass)
     transmit(std::move(message));
+}
+
+void World::throttle(Message&& message) {
+  const NarrowLinks::Direction direction(message.from, message.to);
+  if (!running(message.to)) return;
+  const Audit::Batch batch = setup_.audited ? Audit::batch_in(message.packet) : Audit::Batch();
+  if (batch.payload != 0 && narrow_links_.copies_of(direction, batch.payload) >= batch.max_copies)
+    broke(message.from, "sent records again that were still waiting for a slow link");
+  const size_t bytes = message.packet.size();
+  auto depart = [this, waiting = std::move(message)]() mutable { transmit(std::move(waiting)); };
+  narrow_links_.send(direction, {bytes, batch.payload, std::move(depart)});
 }
 
 void World::transmit(Message&& message) {

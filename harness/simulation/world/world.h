@@ -29,6 +29,7 @@
 #include "harness/simulation/world/disk.h"
 #include "harness/simulation/world/event_queue.h"
 #include "harness/simulation/world/interceptor.h"
+#include "harness/simulation/world/narrow_links.h"
 #include "harness/simulation/world/network.h"
 #include "harness/simulation/world/program.h"
 #include "harness/simulation/world/quorums.h"
@@ -79,6 +80,7 @@ class World {
   // ---- Parts. Faults that concern only one of them are injected there.
   EventQueue& queue() { return queue_; }
   Network& network() { return network_; }
+  NarrowLinks& narrow_links() { return narrow_links_; }
   Disk& disk(int node) { return machine(node).disk; }
   const Disk& disk(int node) const { return machine(node).disk; }
   Clock& clock(int node) { return machine(node).clock; }
@@ -174,6 +176,7 @@ class World {
     std::unique_ptr<Program> core;  // null while the node is down
     std::optional<node::ChangeLog> changes;
     uint64_t starts = 0;
+    Instant started{0};          // by the node's clock
     node::Directory links;       // the peers that the node asked to connect to; messages to others are dropped
     std::set<int> broken_links;  // the peers whose link is currently broken
     bool paused = false;
@@ -233,6 +236,7 @@ class World {
   void carry_out(int node, node::Effects effects);
   void link_changes(int node, int peer, bool up);
   void send(int node, node::Send& send);
+  void throttle(Message&& message);
   void transmit(Message&& message);
   uint64_t identity_of(int from, int to, size_t kind, uint64_t cause);
   uint32_t occurrence_now(uint64_t identity);
@@ -246,6 +250,7 @@ class World {
   EventQueue queue_;  // points into events_
   WorldSetup setup_;
   Network network_;
+  NarrowLinks narrow_links_{queue_};
   Interceptor interceptor_;
   std::vector<Message> held_;
   struct Sent {

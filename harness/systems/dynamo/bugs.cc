@@ -98,7 +98,7 @@ const std::vector<BugInfo>& all_bugs() {
        "--sim --workload cart --replicas 1 --read-quorum 1 --write-quorum 1 --nemesis long-outage --time-limit 5h"},
       {"serve-unsynced",
        "a restarted node serves data that is still only in the page cache, so a power cut can undo what was read",
-       "cart",
+       "convergence",
        "--sim --workload cart --replicas 1 --read-quorum 1 --write-quorum 1 --nemesis kill --kill all --sim-sync "
        "50ms-200ms --time-limit 30s --nemesis-interval 400ms"},
       {"skip-sync",

@@ -87,9 +87,10 @@ std::vector<std::string> node_command(const std::filesystem::path& program, cons
   flag("--merge", to_string(settings.merge));
   if (uses_redis(settings)) {
     flag("--storage", fmt::format("redis://{}:{}", host.storage_ip, host.storage_port));
+    if (settings.storage == Storage::kRedisEverysec) argv.emplace_back("--allow-unsynced");
   } else {
     flag("--storage", to_string(settings.storage));
-    flag("--data", host.directory.string());
+    if (settings.storage == Storage::kLmdb) flag("--data", host.directory.string());
   }
   flag("--hints", own.hints ? "on" : "off");
   flag("--anti-entropy", own.anti_entropy ? "on" : "off");

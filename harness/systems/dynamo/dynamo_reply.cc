@@ -30,7 +30,16 @@ void add_once(List& nodes, std::string_view node) {
   if (!known) nodes.push_back(node);
 }
 
-Value fields_of(std::string_view coordinator, std::string_view acked, std::string_view hinted) {
+const std::string* find_named(const Reply& reply, std::string_view name) {
+  for (size_t i = 0; i + 1 < reply.elements.size(); i += 2) {
+    if (reply.elements[i].text == name) return &reply.elements[i + 1].text;
+  }
+  return nullptr;
+}
+
+Value fields_of(const Reply& meta) {
+  const std::string_view coordinator = named(meta, "coordinator"), acked = named(meta, "acks"),
+                         hinted = named(meta, "hints");
   Map fields;
   if (!coordinator.empty()) fields.emplace_back("coordinator", coordinator);
   List acks;
@@ -40,17 +49,25 @@ Value fields_of(std::string_view coordinator, std::string_view acked, std::strin
   for (const std::string_view hint : hints) add_once(acks, hint.substr(0, hint.find('>')));
   fields.emplace_back("acks", std::move(acks));
   fields.emplace_back("hints", static_cast<int64_t>(hints.size()));
+  // Nodes before version 0.8.0 do not say which homes they skipped.
+  if (const std::string* down = find_named(meta, "down"); down != nullptr && named(meta, "mode") == "sloppy") {
+    List homes;
+    for (const std::string_view home : split(*down, ',')) add_once(homes, home);
+    fields.emplace_back("down", std::move(homes));
+  }
   return fields;
 }
 
 // Like fields_of(). Replies repeat a few combinations of nodes, so the events of a history can share one value for
 // each.
-const Value& shared_fields_of(std::string_view coordinator, std::string_view acked, std::string_view hinted) {
+const Value& shared_fields_of(const Reply& meta) {
   constexpr size_t kMostKnown = 4096;
   thread_local std::unordered_map<std::string, Value> known;
   if (known.size() == kMostKnown) known.clear();
-  Value& fields = known[std::string(coordinator).append(1, ' ').append(acked).append(1, ' ').append(hinted)];
-  if (fields.is_null()) fields = fields_of(coordinator, acked, hinted);
+  std::string values;
+  for (size_t i = 1; i < meta.elements.size(); i += 2) values.append(meta.elements[i].text).append(1, ' ');
+  Value& fields = known[values];
+  if (fields.is_null()) fields = fields_of(meta);
   return fields;
 }
 
@@ -58,10 +75,8 @@ const Value& shared_fields_of(std::string_view coordinator, std::string_view ack
 
 const std::string& named(const Reply& reply, std::string_view name) {
   static const std::string none;
-  for (size_t i = 0; i + 1 < reply.elements.size(); i += 2) {
-    if (reply.elements[i].text == name) return reply.elements[i + 1].text;
-  }
-  return none;
+  const std::string* value = find_named(reply, name);
+  return value == nullptr ? none : *value;
 }
 
 Parsed<Answer> parse_answer(const Reply& reply) {
@@ -69,9 +84,7 @@ Parsed<Answer> parse_answer(const Reply& reply) {
   if (!pair || reply.elements[1].kind != Kind::kArray || reply.elements[1].elements.size() % 2 != 0) {
     return expected_but("[reply, meta]", reply);
   }
-  const Reply& meta = reply.elements[1];
-  return Answer{&reply.elements[0],
-                shared_fields_of(named(meta, "coordinator"), named(meta, "acks"), named(meta, "hints"))};
+  return Answer{&reply.elements[0], shared_fields_of(reply.elements[1])};
 }
 
 Parsed<std::string> parse_context(const Reply& reply) {

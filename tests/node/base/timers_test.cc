@@ -15,7 +15,8 @@ TEST(Timers, ComeInTheOrderOfTimeAndThenInTheOrderOfAsking) {
   std::multimap<Instant, uint64_t> expected;  // equal times stay in the order of insertion
   for (uint64_t request = 1; request <= 2000; ++request) {
     Instant at{static_cast<int64_t>(random.below(300))};
-    timers.add(at, {static_cast<Timer::Kind>(random.below(Timer::kKinds)), request});
+    timers.add(at,
+               {static_cast<Timer::Kind>(random.below(static_cast<uint64_t>(Timer::Kind::kTestHook) + 1)), request});
     expected.emplace(at, request);
     while (random.chance(40) && !expected.empty()) {
       ASSERT_EQ(timers.next(), expected.begin()->first);

@@ -82,7 +82,7 @@ Request Client::request(const Call& call, const Model& model, const Snapshot& sn
   }
   const bool is_identified = call.options.contains("ID");
   const auto retry = to_retry_.find({request.key, call.choice % 2 == 0 ? "ann" : "bob"});
-  if (is_identified && call.choice % 5 == 0 && retry != to_retry_.end()) return retry->second;
+  if (is_identified && call.choice % 5 == 0 && retry != to_retry_.end() && !store_.is_degraded()) return retry->second;
 
   refuse(request, request.key.size() > kMaxKeyBytes, "TOOBIG");
   add_arguments(request, call, snapshot);
@@ -93,7 +93,9 @@ Request Client::request(const Call& call, const Model& model, const Snapshot& sn
   if (is_identified) add_id(request, call);
   if (call.form->in_redis && request.words.size() == fixed.size()) request.redis_words = fixed;
   add_common_options(request, call);
-  if (request.id) to_retry_[{request.key, request.id->session}] = request;
+  // A write that may be refused now would be executed by its retry, perhaps after later ones of its session.
+  if (request.id && store_.is_degraded()) to_retry_.erase({request.key, request.id->session});
+  if (request.id && !store_.is_degraded()) to_retry_[{request.key, request.id->session}] = request;
   return request;
 }
 
@@ -127,7 +129,8 @@ void Client::add_arguments(Request& request, const Call& call, const Snapshot& s
 }
 
 void Client::add_id(Request& request, const Call& call) {
-  const std::string session = call.choice % 2 == 0 ? "ann" : "bob";
+  std::string session = call.choice % 2 == 0 ? "ann" : "bob";
+  if (call.choice % 3 == 0) session = "brief-" + std::to_string(sessions_.size());  // it sends only this request
   Request::Id& id = sessions_[{request.key, session}];
   id.session = session;
   request.words.insert(request.words.end(), {"ID", session, std::to_string(++id.seq)});
@@ -144,8 +147,11 @@ void Client::add_common_options(Request& request, const Call& call) const {
     if (call.options.contains(option)) request.words.insert(request.words.end(), {option, value});
   };
   const bool is_ahead = call.options.contains("TABLE") && call.choice % 16 == 15;
-  add("R", chosen(std::array{"2", "3"}, call.choice / 2));
-  add("W", chosen(std::array{"2", "3"}, call.choice / 4));
+  const auto quorum = [this](size_t choice) {
+    return std::to_string(std::min(chosen(std::array{2, 3}, choice), store_.max_quorum()));
+  };
+  add("R", quorum(call.choice / 2));
+  add("W", quorum(call.choice / 4));
   add("MODE", chosen(std::array{"strict", "SLOPPY"}, call.choice / 8));
   add("TIMEOUT", chosen(std::array{"30000", "600000"}, call.choice / 3));
   if (call.options.contains("TABLE")) add("TABLE", std::to_string(store_.epoch() + is_ahead));

@@ -1,6 +1,6 @@
 // The model test of the client interface. One client sends generated pipelines (plan.h) to a cluster, whose nodes are
-// restarted, backed up and restored in between. Every reply must be that of a sequential model (model.h). It must also
-// be that of a real redis-server, wherever Redis has the command and commands.md names no difference.
+// killed, restarted, backed up and restored in between. Every reply must be that of a sequential model (model.h). It
+// must also be that of a real redis-server, wherever Redis has the command and commands.md names no difference.
 //
 // DYNAMOCS_SEED=s generates other sequences, and DYNAMOCS_SEEDS=n generates n of them.
 #include <fmt/format.h>
@@ -32,6 +32,12 @@ std::string printable(std::string_view bytes) {
 
 std::string printed(const Answer& answer) { return printable((std::ostringstream() << answer).str()); }
 
+std::string printed(const Words& words) {
+  std::string line;
+  for (const std::string& word : words) line += " " + printable(word);
+  return line;
+}
+
 // What the sequences of one test have done.
 struct Coverage {
   std::set<std::string> accepted;  // commands, alone and with each of their options: "VPUT", "VPUT CTX"
@@ -42,7 +48,7 @@ struct Coverage {
 class Trial {
  public:
   Trial(const Plan& plan, Store& store, Hiredis& redis, Coverage& coverage)
-      : store_(store), redis_(redis), coverage_(coverage), client_(std::in_place, plan, store) {
+      : plan_(plan), store_(store), redis_(redis), coverage_(coverage), client_(std::in_place, plan, store) {
     redis_.ask({{"FLUSHALL"}});
     for (const Step& step : plan.steps) take(step);
     take({.kind = Step::Kind::kRestartAll, .calls = {}});
@@ -57,17 +63,25 @@ class Trial {
   }
 
  private:
+  static constexpr int kOldImage = -1;  // in place of a node
+
   void take(const Step& step) {
     const int node = step.node % store_.nodes();
     std::vector<int> all(static_cast<size_t>(store_.nodes()));
     std::iota(all.begin(), all.end(), 0);
-    std::vector<Request> requests;
     switch (step.kind) {
       case Step::Kind::kPipeline:
-        for (const Call& call : step.calls) {
-          for (int i = 0; i < call.times; ++i) requests.push_back(client_->request(call, model_, snapshot_));
-        }
-        return send(node, requests);
+        return send(node, requests_of(step.calls));
+      case Step::Kind::kHangUp:
+        return abandon(node, requests_of(without_ids(step.calls)));
+      case Step::Kind::kTwoSets:
+        return set_twice(node);
+      case Step::Kind::kKill:
+        note(fmt::format("n{} dies", node + 1));
+        return store_.kill_for_long(node);
+      case Step::Kind::kOldImage:
+        note("n1 restarts on an old image of its disk, if the cluster has grown");
+        return send(kOldImage, requests_of(in_mode_lin(step.calls)));
       case Step::Kind::kRestart:
         note(fmt::format("n{} restarts", node + 1));
         return store_.restart({node});
@@ -82,10 +96,59 @@ class Trial {
         model_ = snapshot_.model;
         if (client_at_snapshot_) client_.emplace(*client_at_snapshot_);
         for (const std::string& key : client_->keys()) redis_.ask(model_.copy_to_redis(key));
+        // The restore must not undo these writes. Their replies still depend on the empty cluster.
+        abandon(node, requests_of(in_mode_lin(step.calls)));
         [[fallthrough]];
       case Step::Kind::kRestore:
         return restore(node);
     }
+  }
+
+  std::vector<Request> requests_of(const std::vector<Call>& calls) {
+    std::vector<Request> requests;
+    for (const Call& call : calls) {
+      for (int i = 0; i < call.times; ++i) requests.push_back(client_->request(call, model_, snapshot_));
+    }
+    return requests;
+  }
+
+  static std::vector<Call> without_ids(std::vector<Call> calls) {
+    for (Call& call : calls) call.options.erase("ID");
+    return calls;
+  }
+
+  // The calls in MODE lin on the keys that are meant for it, without their options.
+  std::vector<Call> in_mode_lin(std::vector<Call> calls) const {
+    std::erase_if(calls, [this](const Call& call) {
+      return call.form->type != Type::kLinear || plan_.keys[call.key].type != Type::kLinear;
+    });
+    for (Call& call : calls) call.options.clear();
+    return calls;
+  }
+
+  void abandon(int node, const std::vector<Request>& requests) {
+    note(fmt::format("a client sends a pipeline to n{}, and hangs up:", node + 1));
+    std::vector<Words> sent;
+    for (const Request& request : requests) {
+      if (request.redis_words.empty()) continue;  // the model would need its reply
+      sent.push_back(request.words);
+      note("    " + printed(request.words));
+      model_.execute(request, {});
+    }
+    store_.abandon(node, sent);
+    for (const std::string& key : client_->keys()) redis_.ask(model_.copy_to_redis(key));
+  }
+
+  void set_twice(int node) {
+    const std::string key = "twice " + std::to_string(transcript_.size());
+    note(fmt::format("n{} sets {} to old, and then the next node sets it to new", node + 1, key));
+    const auto with_options = [this](Words words) {
+      for (const std::string& option : store_.last_options()) words.push_back(option);
+      return words;
+    };
+    store_.ask_in_turn(node, with_options({"SET", key, "old"}), with_options({"SET", key, "new"}));
+    const Answer read = store_.ask(node, {with_options({"GET", key})}).front();
+    if (read.text != "new") fail("GET replies " + printed(read));
   }
 
   void take_snapshot() {
@@ -128,18 +191,17 @@ class Trial {
 
   void send(int node, const std::vector<Request>& requests) {
     if (requests.empty()) return;
-    note(fmt::format("a pipeline goes to n{}:", node + 1));
+    note(fmt::format("a pipeline goes to n{}:", std::max(node, 0) + 1));
     std::vector<Words> ours, theirs;
     for (const Request& request : requests) ours.push_back(request.words);
-    const std::vector<Answer> answers = store_.ask(node, ours);
-    for (size_t i = 0; i < requests.size(); ++i) {
-      std::string line = fmt::format("{:4}", i + 1);
-      for (const std::string& word : ours[i]) line += " " + printable(word);
-      note(line + " -> " + printed(answers[i]));
-    }
+    const std::vector<Answer> answers = node == kOldImage ? store_.ask_old_image(ours) : store_.ask(node, ours);
+    for (size_t i = 0; i < requests.size(); ++i)
+      note(fmt::format("{:4}{} -> {}", i + 1, printed(ours[i]), printed(answers[i])));
     std::vector<std::pair<size_t, size_t>> compared;  // places in `answers` and in `theirs`
     for (size_t i = 0; i < requests.size(); ++i) {
       const Request& request = requests[i];
+      const bool has_one_home = request.id && request.form->type == Type::kLinear;
+      if (answers[i].is("UNAVAIL") && (node == kOldImage || (has_one_home && store_.is_degraded()))) continue;
       check(request, answers[i], i + 1);
       if (answers[i].error()) continue;  // nothing has happened, and the model has checked the reason
       if (!request.redis_words.empty() && !(request.form->name == "GET" && model_.has_siblings(request.key))) {
@@ -172,6 +234,7 @@ class Trial {
   void note(const std::string& line) { transcript_ += line + "\n"; }
   void fail(const std::string& what) const { RC_FAIL("\n" + transcript_ + "But " + what); }
 
+  const Plan& plan_;
   Store& store_;
   Hiredis& redis_;
   Coverage& coverage_;
@@ -218,7 +281,7 @@ struct ClientModel : testing::Test {
 };
 
 TEST_F(ClientModel, SimulatedNodesReplyToEveryCommandAndOptionAsRedisAndTheModelDo) {
-  const std::string failure = search(300, simulated());
+  const std::string failure = search(700, simulated());
   ASSERT_TRUE(failure.empty()) << failure;
   EXPECT_GT(coverage.compared_with_redis, 1000u);
   const std::regex option(R"( \[?([A-Z]+))");

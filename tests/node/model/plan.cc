@@ -60,7 +60,7 @@ rc::Gen<Call> calls(const std::vector<Plan::Key>& keys) {
     call.choice = *below<size_t>(240);
     // The node treats pipelines differently from 16, 128 and 1,024 requests on, and a key may have 100 siblings.
     const bool is_small = call.text.kind == Text::Kind::kWord;
-    const int most = call.form->writes && call.form->type != Type::kCounter ? 130 : 1100;
+    const int most = call.form->writes && call.form->type != Type::kCounter && type != Type::kLinear ? 130 : 1100;
     if (is_small) call.times = *gen::weightedElement<int>({{4000, 1}, {200, 2}, {40, 20}, {3, 130}, {1, most}});
     return call;
   });
@@ -71,13 +71,19 @@ rc::Gen<Step> steps(const std::vector<Plan::Key>& keys) {
   return gen::exec([keys] {
     Step step;
     step.kind = *gen::weightedElement<Kind>({{40, Kind::kPipeline},
+                                             {3, Kind::kHangUp},
+                                             {2, Kind::kTwoSets},
+                                             {3, Kind::kKill},
+                                             {3, Kind::kOldImage},
                                              {3, Kind::kRestart},
                                              {1, Kind::kRestartAll},
                                              {5, Kind::kSnapshot},
                                              {2, Kind::kRestore},
                                              {2, Kind::kRebuild}});
     step.node = *below(60);
-    if (step.kind == Kind::kPipeline) step.calls = *gen::resize(14, gen::container<std::vector<Call>>(calls(keys)));
+    const bool has_calls = step.kind == Kind::kPipeline || step.kind == Kind::kHangUp || step.kind == Kind::kOldImage ||
+                           step.kind == Kind::kRebuild;
+    if (has_calls) step.calls = *gen::resize(14, gen::container<std::vector<Call>>(calls(keys)));
     return step;
   });
 }

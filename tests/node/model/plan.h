@@ -45,11 +45,15 @@ struct Call {
 struct Step {
   enum class Kind {
     kPipeline,  // sends `calls` to `node` at once
+    kHangUp,    // sends those of them that Redis has too, and closes the connection
+    kTwoSets,   // two SETs of a new key in quick succession, through different nodes
+    kKill,      // `node` stays dead until the next restart
+    kOldImage,  // the first node restarts on an old image of its disk, and gets the `calls` in MODE lin at once
     kRestart,   // kills `node`, and starts it again
     kRestartAll,
     kSnapshot,
     kRestore,  // sends the latest snapshot to `node`
-    kRebuild,  // the same, after all nodes have been replaced by empty ones
+    kRebuild,  // the same, after all nodes have been replaced by empty ones, and have got the `calls` in MODE lin
   };
   Kind kind = Kind::kPipeline;
   int node = 0;

@@ -14,9 +14,11 @@
 #include <fstream>
 #include <stdexcept>
 #include <thread>
+#include <tuple>
+#include <utility>
 
 #include "tests/node/runtime/client.h"
-#include "tests/node/sim/cluster.h"
+#include "tests/node/sim/changing.h"
 
 namespace node::model {
 
@@ -39,54 +41,132 @@ Answer answer_of(const redisReply& reply) {
   return answer;
 }
 
-// Three to five nodes, so that some requests are forwarded.
+// One node; three to five, so that some requests are forwarded; or three of which two have joined the first.
 class SimulatedStore : public Store {
  public:
   SimulatedStore(uint64_t seed, Bug bug) {
-    setup_.nodes = 3 + static_cast<int>(seed % 3);
+    constexpr std::array<std::pair<int, int>, 5> kShapes = {{{1, 0}, {3, 0}, {4, 0}, {5, 0}, {1, 2}}};
+    std::tie(setup_.nodes, setup_.spares) = kShapes[seed % kShapes.size()];
     setup_.seed = seed;
     setup_.mode = seed % 2 == 0 ? Mode::kStrict : Mode::kSloppy;
     setup_.bug = bug;
     setup_.ring.count = 4;  // a short routing table lets a cluster start sooner
-    cluster_.emplace(setup_);
+    setup_.await_members = setup_.nodes == 1 ? 500ms : 0ms;
+    if (seed % 3 == 0) {  // as on one machine, where several writes fit into a millisecond
+      setup_.network = {.shortest = 10us, .longest = 50us};
+      setup_.shortest_sync = setup_.longest_sync = 10us;
+    }
+    build();
   }
 
-  int nodes() const override { return setup_.nodes; }
+  int nodes() const override { return setup_.nodes + setup_.spares; }
+  int max_quorum() const override { return std::min(nodes(), dead_ ? 2 : 3); }
+  bool is_degraded() const override { return dead_.has_value(); }
 
   std::vector<Answer> ask(int node, const std::vector<Words>& requests) override {
-    constexpr ClientId kClient = 7;
-    std::vector<sim::World::Ticket> tickets;
-    for (const Words& words : requests) tickets.push_back(cluster_->submit(node, words, kClient));
     const Instant began = cluster_->now();
-    std::vector<Answer> answers;
-    for (const sim::World::Ticket ticket : tickets) {
-      cluster_->await([&] { return cluster_->answered(ticket) != nullptr; }, sim::Cluster::kTimeout);
-      answers.push_back(cluster_->answered(ticket) == nullptr ? Answer{} : *cluster_->answered(ticket));
-    }
+    std::vector<Answer> answers = answers_to(submit(node, requests));
+    // A request of a lone node waits for nothing but the running sync and its own.
+    const bool has_idled = cluster_->now() - began > 2 * std::ssize(requests) * setup_.longest_sync;
+    if (nodes() == 1 && has_idled) throw std::runtime_error("a lone node has waited for a timer");
     if (cluster_->now() > began) cluster_->run_for(20ms);  // for the third copies
     return answers;
+  }
+
+  void abandon(int node, const std::vector<Words>& requests) override {
+    submit(node, requests);
+    cluster_->hang_up(alive(node), client_++);
+    cluster_->await([&] { return cluster_->stat(alive(node), "open_requests") == 0; }, sim::Cluster::kTimeout);
+    cluster_->run_for(20ms);
+  }
+
+  std::vector<Answer> ask_in_turn(int node, const Words& first, const Words& second) override {
+    const int a = alive(node), b = alive((a + 1) % nodes());
+    cluster_->network().slow(a, b, a == b ? 0ms : 20ms);
+    const std::vector<Answer> answers = {cluster_->call(a, first), cluster_->call(b, second)};
+    cluster_->network().slow(a, b, 0ms);
+    cluster_->run_for(50ms);
+    return answers;
+  }
+
+  std::vector<Answer> ask_old_image(const std::vector<Words>& requests) override {
+    if (setup_.spares == 0 || dead_) return ask(0, requests);
+    cluster_->run_for(2s);  // a disk ages once a second
+    cluster_->crash(0);
+    cluster_->put_back_disk(0);
+    cluster_->start(0);
+    std::vector<Answer> answers = answers_to(submit(0, requests));
+    cluster_->run_for(1s);
+    rest();
+    return answers;
+  }
+
+  void kill_for_long(int node) override {
+    if (dead_ || nodes() == 1) return;
+    cluster_->crash(*(dead_ = node));
+    cluster_->let_suspect();
   }
 
   void restart(const std::vector<int>& nodes) override {
     for (const int node : nodes) cluster_->crash(node);
     cluster_->restart_all();
-    cluster_->await_recovery();
+    cluster_->run_for(setup_.await_members);
+    std::exchange(dead_, std::nullopt) ? rest() : cluster_->await_recovery();
   }
 
   void replace() override {
     ++setup_.seed;  // or the new nodes would get the incarnations of the old ones
-    cluster_.emplace(setup_);
+    build();
   }
 
   std::string stored_file(size_t choice) override {
     std::string bytes;
-    for (const StoredItem& item : cluster_->disk(static_cast<int>(choice)).image()) bytes += item.key + item.value;
+    for (const StoredItem& item : cluster_->disk(static_cast<int>(choice) % nodes()).image())
+      bytes += item.key + item.value;
     return bytes.substr(0, 20'000);
   }
 
  private:
+  void build() {
+    dead_.reset();
+    cluster_.emplace(setup_);
+    if (setup_.spares == 0) return;
+    cluster_->copy_disk(0);
+    for (int node = setup_.nodes; node < nodes(); ++node) {
+      cluster_->join_through(node, 0);
+      cluster_->until([&] { return cluster_->status(node)["members"].ends_with(sim::World::name(node) + "=member"); },
+                      10s);
+    }
+    rest();
+  }
+
+  void rest() {
+    cluster_->await_recovery();
+    if (const auto settled = cluster_->settle(); !settled) throw std::runtime_error(settled.message());
+  }
+
+  int alive(int node) const { return node == dead_ ? (node + 1) % nodes() : node; }
+
+  std::vector<sim::World::Ticket> submit(int node, const std::vector<Words>& requests) {
+    std::vector<sim::World::Ticket> tickets;
+    tickets.reserve(requests.size());
+    for (const Words& words : requests) tickets.push_back(cluster_->submit(alive(node), words, client_));
+    return tickets;
+  }
+
+  std::vector<Answer> answers_to(const std::vector<sim::World::Ticket>& tickets) {
+    std::vector<Answer> answers;
+    for (const sim::World::Ticket ticket : tickets) {
+      cluster_->await([&] { return cluster_->answered(ticket) != nullptr; }, sim::Cluster::kTimeout);
+      answers.push_back(cluster_->answered(ticket) == nullptr ? Answer{} : *cluster_->answered(ticket));
+    }
+    return answers;
+  }
+
   sim::Setup setup_;
-  std::optional<sim::Cluster> cluster_;
+  std::optional<sim::Changing> cluster_;
+  std::optional<int> dead_;
+  ClientId client_ = 7;
 };
 
 class RealStore : public Store {

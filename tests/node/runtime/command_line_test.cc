@@ -27,16 +27,15 @@ std::string refusal(std::vector<const char*> arguments) {
 constexpr const char* kThree = "n1=10.0.0.1:7000,n2=10.0.0.2:7000,n3=10.0.0.3:7000";
 
 // A node listens on 127.0.0.1 by default.
-TEST(CommandLine, WithoutArgumentsANodeIsAloneInMemory) {
+TEST(CommandLine, WithoutArgumentsANodeIsAloneOnADisk) {
   const CommandLine line = parsed({});
   EXPECT_TRUE(line.bare);
   EXPECT_EQ(line.listen.text(), "127.0.0.1:7000");
-  EXPECT_EQ(line.storage, StorageKind::kMemory);
+  EXPECT_EQ(line.storage, StorageKind::kLmdb);
+  EXPECT_EQ(line.options.process.data, "n1.dynamo");
   ASSERT_EQ(line.options.peers.size(), 1u);
   EXPECT_EQ(line.options.peers[0].address, "127.0.0.1:7000");
-  EXPECT_EQ(line.options.replicas, 1);
-  EXPECT_EQ(line.options.read_quorum, 1);
-  EXPECT_EQ(line.options.write_quorum, 1);
+  EXPECT_EQ(line.options.replicas, 3) << "once the cluster has as many members";
 }
 
 TEST(CommandLine, QuorumsDefaultToMajoritiesOfTheReplicas) {
@@ -150,10 +149,15 @@ TEST(CommandLine, EveryKnobArrives) {
   EXPECT_EQ(options.bug, Bug::kForgetHints);
 }
 
-TEST(CommandLine, ADataDirectoryMeansLmdbUnlessMemoryIsAskedFor) {
+TEST(CommandLine, MemoryIsChosenAndADirectoryIsNeverIgnored) {
   EXPECT_EQ(parsed({"--data", "/d"}).storage, StorageKind::kLmdb);
-  EXPECT_EQ(parsed({"--data", "/d", "--storage", "memory"}).storage, StorageKind::kMemory);
-  EXPECT_EQ(refusal({"--storage", "lmdb"}), "--storage lmdb needs --data DIRECTORY");
+  EXPECT_EQ(parsed({"--name", "b", "--join", "10.0.0.1:7000"}).options.process.data, "b.dynamo");
+  EXPECT_EQ(parsed({"--storage", "lmdb"}).options.process.data, "n1.dynamo");
+  EXPECT_EQ(parsed({"--storage", "memory"}).storage, StorageKind::kMemory);
+  EXPECT_EQ(refusal({"--storage", "memory", "--data", "/d"}),
+            "--storage memory would not use --data /d: leave out one of them");
+  EXPECT_EQ(refusal({"--storage", "redis://a:1", "--data", "/d"}),
+            "--storage redis://a:1 would not use --data /d: leave out one of them");
 }
 
 TEST(CommandLine, StorageCanBeTheUrlOfARedis) {

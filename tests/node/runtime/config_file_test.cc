@@ -97,7 +97,6 @@ TEST_F(ConfigFile, SectionsGroupSettings) {
 
 TEST_F(ConfigFile, ItMayComeFromWindows) {
   EXPECT_EQ(parsed("\xEF\xBB\xBFname = \"n7\"\r\ndata = \"/d\"\r\n").options.name, "n7");
-  EXPECT_EQ(parsed("\xEF\xBB\xBFname = n7\r\nmode = strict\r\n").options.name, "n7");
   EXPECT_EQ(refusal("# of n7\rname = \"n7\"\r").rfind("line 1: ", 0), 0u) << "lines that end as on old Macs";
   EXPECT_EQ(refusal(std::string("\xFF\xFEn\0a\0", 6)), "it is no text in UTF-8; is it UTF-16? Save it as UTF-8");
 }
@@ -109,51 +108,15 @@ TEST_F(ConfigFile, AKeyOfAHundredThousandPartsIsRefused) {
             "line 2: keys have too many parts: a file may have 2000 dots outside strings and comments");
 }
 
-// Earlier versions read the config file as INI, so INI files must keep working.
-TEST_F(ConfigFile, WordsMayStandWithoutQuotesIfAllIsIni) {
-  const CommandLine line = parsed(R"([default]
-; of a test
-name = n2
-listen = 10.0.0.2:7000
-peers = n1=10.0.0.1:7000, n2=10.0.0.2:7000*1.5
-data = /srv/2026-01-02  # quoted or not
-mode=strict
-hints = off
-debug-commands
-replicas = 02
-)");
-  EXPECT_EQ(line.options.name, "n2");
-  EXPECT_EQ(line.listen.text(), "10.0.0.2:7000");
-  ASSERT_EQ(line.options.peers.size(), 2u);
-  EXPECT_EQ(line.options.peers[1].weight, 150);
-  EXPECT_EQ(line.options.process.data, "/srv/2026-01-02");
-  EXPECT_EQ(line.options.mode, Mode::kStrict);
-  EXPECT_FALSE(line.options.hints);
-  EXPECT_TRUE(line.options.debug_commands);
-  EXPECT_EQ(line.options.replicas, 2);
-  EXPECT_EQ(parsed("peers = [n1=10.0.0.1:7000,\n n2=10.0.0.2:7000]\n").options.peers.size(), 2u);
-  EXPECT_EQ(parsed("peers = n1=10.0.0.1:7000\npeers = n2=10.0.0.2:7000\n").options.peers.size(), 2u);
-  EXPECT_EQ(parsed("name = n1\nmode = strict\nname = n2\n").options.name, "n1");
-  EXPECT_EQ(parsed("# f\xFCr n7\nname = \"n7\"\n").options.name, "n7") << "in Latin-1";
-  EXPECT_EQ(parsed("data = 2026-01-02\n").options.process.data, "2026-01-02");
-}
-
-// Older INI parsers end a value at '#', even inside quotes.
-TEST_F(ConfigFile, AQuotedPathBesideWordsWithoutQuotesIsTakenWholeOrRefused) {
-  const auto result = parse("data = '/srv/node #1'\nmode = strict\n");
-  if (result) {
-    EXPECT_EQ(std::get<CommandLine>(*result).options.process.data, "/srv/node #1");
-  } else {
-    EXPECT_NE(result.error().find("line 2: "), std::string::npos) << result.error();
-    EXPECT_NE(result.error().find("quotes"), std::string::npos) << result.error();
-  }
+TEST_F(ConfigFile, WordsWithoutQuotesAreRefusedWithTheRemedy) {
+  const std::string why = refusal("data = '/srv/node #1'\nmode = strict\n");
+  EXPECT_TRUE(why.starts_with("line 2: ") && why.ends_with("words stand in \"quotes\")")) << why;
 }
 
 TEST_F(ConfigFile, WhatIsWrongInItIsNamedWithItsLine) {
   EXPECT_EQ(refusal("\nreplicsa = 3\n"), "line 2: there is no setting replicsa");
   EXPECT_EQ(refusal("config = 'x.toml'\n"), "line 1: there is no setting config");
   EXPECT_EQ(refusal("name = 'n1'\nmode = \"wild\"\n"), "line 2: --mode: wild not in {sloppy,strict,lin}");
-  EXPECT_EQ(refusal("name = n1\nmode = wild\n"), "line 2: --mode: wild not in {sloppy,strict,lin}");
   EXPECT_EQ(refusal("name = [['n1']]\n"), "line 1: name: expected words or numbers, found a list or a table");
   EXPECT_EQ(refusal("replicas = 'three'\n").rfind("line 1: ", 0), 0u) << refusal("replicas = 'three'\n");
   const std::string torn = refusal("name = 'n1'\ndata = \"/srv/x\n");
@@ -180,7 +143,7 @@ TEST_F(ConfigFile, AnEmptyValueIsRefusedWhereverItStands) {
     const char* together[] = {"dynamo-node", joined.c_str(), "--debug-commands"};
     EXPECT_TRUE(is_refused(parse_command_line(3, together), flag)) << joined;
     if (!setting.in_files) continue;
-    for (const char* empty : {"\"\"", "' '", "[]", ""}) {
+    for (const char* empty : {"\"\"", "' '", "[]"}) {
       EXPECT_TRUE(is_refused(parse(setting.name + " = " + empty + "\n"), flag)) << setting.name << " = " << empty;
     }
   }

@@ -80,9 +80,14 @@ class ProcessTest : public testing::Test {
     std::string pattern = testing::TempDir() + "node-XXXXXX";
     ASSERT_NE(mkdtemp(pattern.data()), nullptr);
     directory_ = pattern;
+    std::filesystem::current_path(directory_);  // nodes keep their data there by default
   }
-  void TearDown() override { std::filesystem::remove_all(directory_); }
+  void TearDown() override {
+    std::filesystem::current_path(before_);
+    std::filesystem::remove_all(directory_);
+  }
 
+  const std::filesystem::path before_ = std::filesystem::current_path();
   std::string directory_;
 };
 
@@ -90,10 +95,10 @@ class DurableProcess : public ProcessTest, public testing::WithParamInterface<st
 INSTANTIATE_TEST_SUITE_P(On, DurableProcess, testing::Values("lmdb", "redis"),
                          [](const auto& tested) { return tested.param; });
 
-// An acknowledged write survives SIGKILL, both on LMDB and on Redis.
+// An acknowledged write survives SIGKILL, both with the default storage and on Redis.
 TEST_P(DurableProcess, AnAcknowledgedWriteSurvivesSigkill) {
   std::optional<RedisServer> redis;
-  std::vector<std::string> arguments = {"--listen", "127.0.0.1:0", "--data", directory_};
+  std::vector<std::string> arguments = {"--listen", "127.0.0.1:0"};
   if (GetParam() == "redis") arguments.insert(arguments.end(), {"--storage", redis.emplace().url()});
   Process first(arguments);
   Client client(first.port());

@@ -38,7 +38,8 @@ TEST(RedisUrl, NamesAPlaceOrIsRefusedWithTheReason) {
 
 std::unique_ptr<Storage> open(const RedisServer& server, milliseconds timeout = milliseconds(10'000)) {
   server.ask("PING");  // wait for the server, which may take longer than `timeout` to start
-  auto storage = open_redis_storage({.address = server.address(), .name = "n1", .timeout = timeout});
+  auto storage =
+      open_redis_storage({.address = server.address(), .name = "n1", .timeout = timeout, .allow_unsynced = true});
   if (!storage) throw std::runtime_error(storage.error());
   if (auto image = load_all(**storage); !image) throw std::runtime_error(image.error());
   return std::move(*storage);
@@ -53,6 +54,23 @@ TEST(RedisStorage, SaysWhatItsRedisKeeps) {
             std::string::npos);
   EXPECT_NE(open(RedisServer("everysec"))->describe().find("may undo up to two seconds"), std::string::npos);
   EXPECT_NE(open(RedisServer(""))->describe().find("only this node's memory has"), std::string::npos);
+}
+
+TEST(RedisStorage, RefusesARedisThatDoesNotSyncEveryWrite) {
+  for (const char* sync : {"", "no", "everysec"}) {
+    const RedisServer server(sync);
+    const auto storage = open_redis_storage({.address = server.address(), .name = "n1"});
+    ASSERT_FALSE(storage) << sync;
+    EXPECT_NE(storage.error().find("appendfsync always, or accept the risk with --allow-unsynced"), std::string::npos);
+  }
+}
+
+TEST(RedisStorage, RefusesARedisThatHidesItsSettings) {
+  const RedisServer server;
+  ASSERT_EQ(server.ask("ACL SETUSER default -config"), "OK");
+  const auto storage = open_redis_storage({.address = server.address(), .name = "n1"});
+  ASSERT_FALSE(storage);
+  EXPECT_NE(storage.error().find("does not tell whether it syncs"), std::string::npos) << storage.error();
 }
 
 // If a node's Redis storage is wiped, the node writes its data back.
@@ -130,7 +148,7 @@ TEST(RedisStorage, AnImageOfManyPagesComesBackWhole) {
     ASSERT_TRUE(storage->commit({}));
     EXPECT_EQ(server.ask("HLEN dynamo:records"), std::to_string(kItems));
   }
-  auto again = open_redis_storage({.address = server.address(), .name = "n1"});
+  auto again = open_redis_storage({.address = server.address(), .name = "n1", .allow_unsynced = true});
   ASSERT_TRUE(again) << again.error();
   EXPECT_EQ(load_all(**again).value().size(), static_cast<size_t>(kItems));
 }

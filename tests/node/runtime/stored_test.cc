@@ -134,7 +134,7 @@ TEST_P(Stored, ARedisShowsWhatItShowedThen) {
   server.start();
   for (const char* start : {"that upgrades the data", "after that"}) {
     SCOPED_TRACE(start);
-    auto storage = open_redis_storage({.address = server.address(), .name = "n2"});
+    auto storage = open_redis_storage({.address = server.address(), .name = "n2", .allow_unsynced = true});
     ASSERT_TRUE(storage) << storage.error();
     auto image = load_all(*with_checksums(std::move(*storage)));
     ASSERT_TRUE(image) << image.error();
@@ -165,7 +165,7 @@ TEST_P(Stored, ASnapshotIsRestored) {
   EXPECT_EQ(core.dump(), expected);
 }
 
-INSTANTIATE_TEST_SUITE_P(Versions, Stored, testing::Values("db89b7f", "7ce4a3e4", "3168e773"));
+INSTANTIATE_TEST_SUITE_P(Versions, Stored, testing::Values("db89b7f", "7ce4a3e4", "3168e773", "7204a070"));
 
 }  // namespace
 }  // namespace node

@@ -110,8 +110,8 @@ TEST_F(ConnectionTest, MetaIsAMapBesideTheReply) {
   ask("SESSION META ON");
   EXPECT_TRUE(ask("SMEMBERS likes").starts_with("*2\r\n*1\r\n$3\r\nann\r\n"));
   ask("HELLO 3");
-  EXPECT_TRUE(ask("SMEMBERS likes").starts_with("*2\r\n~1\r\n$3\r\nann\r\n%6\r\n"));
-  EXPECT_TRUE(ask("GET none").starts_with("*2\r\n_\r\n%6\r\n"));
+  EXPECT_TRUE(ask("SMEMBERS likes").starts_with("*2\r\n~1\r\n$3\r\nann\r\n%7\r\n"));
+  EXPECT_TRUE(ask("GET none").starts_with("*2\r\n_\r\n%7\r\n"));
 }
 
 // ---- CLIENT

@@ -246,7 +246,9 @@ RequestId cause_in(const Packet& packet) {
   return message.id;
 }
 
-TEST_F(DurabilityTest, AnAcknowledgementOfAFormerLifeDoesNotCountForANewRequest) {
+TEST(Durability, AnAcknowledgementOfAFormerLifeDoesNotCountForANewRequest) {
+  Cluster t({.anti_entropy = false});  // it would use request numbers too
+  const std::string key = t.key_with_homes({0, 1, 2});
   t.crash(0);  // so that both lives number their requests from the start
   t.restart(0);
   Packet handed_out;

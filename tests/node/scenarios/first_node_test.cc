@@ -99,5 +99,66 @@ TEST_F(FirstNode, ThatHasTakenWritesAloneRefusesClientsOnceItKnows) {
   expect_rejoined();
 }
 
+// With the defaults of the command line.
+class GrowingCluster : public testing::Test {
+ protected:
+  void join(int node) {
+    t.join_through(node, 0);
+    ASSERT_TRUE(t.until([&] { return t.status(node)["members"].ends_with(t.name(node) + "=member"); }, 10s));
+    ASSERT_TRUE(t.calm());
+  }
+  std::string quorums() {
+    const std::vector<std::string> found = t.call(0, {"CONFIG", "GET", "n", "r", "w"}).texts();
+    return found.at(1) + found.at(3) + found.at(5);
+  }
+  // The disk of n1 is put back to the time when it was alone.
+  void grow_and_roll_back() {
+    ASSERT_EQ(t.set(0, "k", "old", lin), "OK");
+    t.run_for(2s);
+    t.copy_disk(0);
+    for (const int node : {1, 2}) join(node);
+    ASSERT_EQ(t.set(1, "k", "new", lin), "OK");
+    t.run_for(2s);
+    t.crash(0);
+    t.put_back_disk(0);
+  }
+
+  const Words lin = {"MODE", "lin"};
+  Changing t{{.nodes = 1, .spares = 3, .await_members = 500ms}};
+};
+
+TEST_F(GrowingCluster, RaisesItsQuorumsUpToThreeReplicas) {
+  const std::vector<std::string> keys = t.write_keys(50, 1);
+  EXPECT_EQ(quorums(), "111");
+  join(1);
+  EXPECT_EQ(quorums(), "222");
+  join(2);
+  EXPECT_EQ(quorums(), "322");
+  EXPECT_EQ(t.stat(2, "records"), keys.size());
+  join(3);
+  EXPECT_EQ(quorums(), "322");
+  t.expect_placed(keys);
+}
+
+TEST_F(GrowingCluster, ItsFirstNodeAnswersNothingFromAnImageOfItsTimeAlone) {
+  grow_and_roll_back();
+  t.start(0);
+  for (int read = 0; read < 100; ++read, t.run_for(5ms)) {
+    const Answer answer = t.get(0, "k", lin);
+    EXPECT_TRUE(answer.text == "new" || answer.is("UNAVAIL")) << answer;
+  }
+  EXPECT_EQ(t.get(0, "k", lin), "new");
+}
+
+TEST_F(GrowingCluster, WithJoinSuchAnImageWaitsForAMemberHoweverLongThatTakes) {
+  grow_and_roll_back();
+  t.isolate(0);
+  t.join_through(0, 1);
+  t.run_for(10s);
+  EXPECT_TRUE(t.get(0, "k", lin).is("UNAVAIL"));
+  t.heal();
+  EXPECT_TRUE(t.until([&] { return t.get(0, "k", lin).text == "new"; }, 5s));
+}
+
 }  // namespace
 }  // namespace node::sim

@@ -168,16 +168,6 @@ TEST_F(FrontTest, ConfigGetShowsEverySettingByPattern) {
   EXPECT_EQ(get({"*"}).size(), 2 * (settings(Options{}).size() + 5));
 }
 
-TEST(ConfigPattern, StarsAndQuestionMarks) {
-  EXPECT_TRUE(matches("*", ""));
-  EXPECT_TRUE(matches("a*b*c", "aXbXbc"));
-  EXPECT_TRUE(matches("a**", "a"));
-  EXPECT_TRUE(matches("*ab", "aab"));
-  EXPECT_FALSE(matches("", "a"));
-  EXPECT_FALSE(matches("a?", "a"));
-  EXPECT_FALSE(matches("*ab", "abc"));
-}
-
 TEST_F(FrontTest, InfoHasSectionsAsInRedis) {
   t.set(0, key, "v");
   const std::string all = t.call(0, {"INFO"}).text;

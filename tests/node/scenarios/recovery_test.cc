@@ -116,26 +116,6 @@ TEST(Refill, EachRecordIsSentOnce) {
   EXPECT_LT(t.bytes_sent() - before, t.stat(1, "record_bytes") * 13 / 10);
 }
 
-// Versions before 0.6.0 ask in this way, also during a rolling upgrade.
-TEST_F(RecoveryTest, AnOlderVersionGetsItsPages) {
-  ASSERT_EQ(t.set(0, key, "v", {"W", "3"}), "OK");
-  std::vector<SyncPage> pages;
-  t.watch([&](int, int, const Packet& packet) {
-    Message message;
-    if (decode(packet, message) && holds<SyncPage>(message.body)) pages.push_back(std::get<SyncPage>(message.body));
-  });
-  const Slot slot = slot_of(key);
-  const std::string after = storage_key(static_cast<Slot>(slot + 1), "");
-  for (const SyncPull& pull : {SyncPull{"", slot, {}}, SyncPull{after, kSlots - 1, {}}})
-    t.deliver(0, encode("n2", {}, t.stat(0, "epoch"), pull));
-  t.watch(nullptr);
-  ASSERT_EQ(pages.size(), 2u);
-  ASSERT_EQ(pages[0].records.size(), 1u);
-  EXPECT_EQ(pages[0].records[0].first, key);
-  EXPECT_EQ(pages[0].next, after);
-  EXPECT_TRUE(pages[1].complete && pages[1].asked == after && pages[1].records.empty() && pages[1].next.empty());
-}
-
 TEST_F(RecoveryTest, ItWorksOverANetworkThatLosesDoublesAndReorders) {
   t.set_network({.longest = 100ms, .lost_percent = 20, .doubled_percent = 20, .in_order = false});
   for (int i = 0; i < 300; ++i) t.submit(i % t.size(), {"INCR", "k" + std::to_string(i)});

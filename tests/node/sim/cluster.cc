@@ -54,6 +54,7 @@ std::vector<Options> options_of(const Setup& setup) {
   options.reap_after = setup.reap_after;
   options.rare_paths = setup.rare_paths;
   options.transfer_bytes_per_second = setup.transfer_bytes_per_second;
+  options.await_members = setup.await_members;
   options.bug = setup.bug;
   options.ring = setup.ring;
   options.debug_commands = true;
@@ -86,6 +87,7 @@ Cluster::Cluster(const Setup& setup)
       members_(sorted_names(setup.nodes)),
       ring_(ring_of(members_, setup.ring)) {
   for (int node = 0; node < size(); ++node) start(node);
+  run_for(setup.await_members);
   let_meet();
   await_recovery();
 }

@@ -54,6 +54,8 @@ struct Setup {
   RingKind ring = usual_ring();
   size_t transfer_bytes_per_second = 32u << 20;
 
+  Duration await_members{0};
+
   NetworkSetup network = {};
   Duration shortest_sync = std::chrono::microseconds(100);
   Duration longest_sync = std::chrono::milliseconds(2);

@@ -12,8 +12,7 @@ const Actor kFirstDisk = Actor::incarnation(3, 3), kSecondDisk = Actor::incarnat
 // What n1 knows about itself and its peers in a cluster of three nodes.
 const KnownPeers kMember{{kOurs, kFirstDisk, "10.0.0.1:7000"}, {{"n2", "10.0.0.2:7000"}, {"n3", "10.0.0.3:7000"}}};
 
-bool refuses(const KnownPeers& known, std::string_view name, const std::optional<Origin>& origin,
-             std::string_view word) {
+bool refuses(const KnownPeers& known, std::string_view name, const Origin& origin, std::string_view word) {
   return refusal(known, "n1", name, origin).starts_with(word);
 }
 
@@ -21,7 +20,6 @@ TEST(Greeting, MeansTheSameAgain) {
   for (const Origin& origin : {Origin{kOurs, kFirstDisk, "[::1]:7000", true}, Origin{{}, kFirstDisk, "", false}}) {
     EXPECT_EQ(Origin::decode("0123" + origin.encode()), origin);
   }
-  EXPECT_EQ(Origin::decode("00000000000000070000000000000009"), std::nullopt) << "commit db89b7f says no more";
 }
 
 TEST(Greeting, OfAMemberIsAccepted) {
@@ -33,7 +31,6 @@ TEST(Greeting, OfAMemberIsAccepted) {
 
 TEST(Greeting, OfStrangersDoesNot) {
   EXPECT_TRUE(refuses(kMember, "n2", Origin{kTheirs, kSecondDisk, "10.0.0.2:7000"}, kStranger));
-  EXPECT_TRUE(refuses(kMember, "n2", std::nullopt, kStranger)) << "its program cannot read our tables";
   EXPECT_TRUE(refuses(kMember, "n9", Origin{{}, kSecondDisk, "10.0.0.9:7000"}, kNoMember));
   EXPECT_TRUE(refuses(kMember, "n1", Origin{kOurs, kSecondDisk, "10.0.0.9:7000"}, kNameTaken));
   EXPECT_NE(refusal(kMember, "n1", "n1", Origin{kOurs, kFirstDisk, "10.0.0.9:7000"}).find("copy"), std::string::npos);
@@ -52,7 +49,6 @@ TEST(Greeting, TellsANewNodeItsClusterOnlyFromWhereItWasToldOf) {
   EXPECT_TRUE(refuses(fresh, "n4", Origin{kTheirs, kSecondDisk, "10.9.0.4:7000"}, kStranger));
   fresh.self.joins = true;
   EXPECT_EQ(refusal(fresh, "n1", "n4", Origin{kTheirs, kSecondDisk, "10.9.0.4:7000"}), "");
-  EXPECT_EQ(refusal(fresh, "n1", "n4", std::nullopt), "") << "the cluster is being upgraded";
 }
 
 }  // namespace

@@ -56,9 +56,6 @@ const std::vector<Sample>& samples() {
       {SyncLeaves{{{kRegion, {{1, 2}, {3, 4}}}}}, "SYNC.LEAVES",
        "01ff7f02ab00000000000000020000000000000001000000000000000200000000000000030000000000000004"},
       {SyncWant{{{300, 7}}}, "SYNC.WANT", "01ac020000000000000007"},
-      {SyncPull{"next", 300, {{5, 8}}}, "SYNC.PULL", "046e657874ac0201050000000000000008"},
-      {SyncPage{kDisk, true, "asked", "next", {{"key", "record"}}}, "SYNC.PAGE",
-       "91121314151617182122232425262728010561736b6564046e65787401036b6579067265636f7264"},
       {ReapAsk{{{"key", 7}}}, "REAP.ASK", "01036b65790000000000000007"},
       {ReapAgree{{{"key", 7}}}, "REAP.AGREE", "01036b65790000000000000007"},
       {Reap{{{"key", 7}}}, "REAP", "01036b65790000000000000007"},
@@ -110,6 +107,12 @@ TEST(MessageBytes, StayAsTheyAre) {
     kinds = std::max(kinds, sample.body.index() + 1);
   }
   EXPECT_EQ(kinds, std::variant_size_v<Body>);
+}
+
+// Nodes of version 0.7.0 must understand them during an upgrade.
+TEST(MessageBytes, KeepTheirNumbersAfterKindsWereRemoved) {
+  EXPECT_EQ(Body(ReapAsk{}).index(), 15u);
+  EXPECT_EQ(Body(PartMessage{}).index(), 30u);
 }
 
 TEST(MessageBytes, MeanTheSameAgain) {

@@ -177,12 +177,9 @@ Body a_body() {
     case 16:
       return Reap{some_tombs()};
     case 13:
-      return SyncPull{*some_bytes(), static_cast<Slot>(any() % kSlots), some_digests()};
-    default: {
-      SyncPage page{*an_actor(), *rc::gen::arbitrary<bool>(), *some_bytes(), *some_bytes(), {}};
-      for (std::string& key : some_strings()) page.records.emplace_back(key, *some_bytes());
-      return page;
-    }
+      return Unused<13>{};
+    default:
+      return Unused<14>{};
     case 17: {
       const auto step = *rc::gen::element(Gossip::Step::kAll, Gossip::Step::kBetter, Gossip::Step::kDigest);
       if (step == Gossip::Step::kDigest) return Gossip{step, any(), {}};

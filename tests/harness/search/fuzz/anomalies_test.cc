@@ -87,7 +87,7 @@ TEST(Anomalies, SloppyQuorumsShowStaleReadsAndTheVerdictNamesTheMode) {
   const auto reads = std::find_if(played.judgement.results.begin(), played.judgement.results.end(),
                                   [](const checkers::Result& result) { return result.checker == "quorum-reads"; });
   ASSERT_NE(reads, played.judgement.results.end());
-  EXPECT_EQ(reads->verdict, checkers::Verdict::kReported);
+  EXPECT_EQ(reads->verdict, checkers::Verdict::kValid);
   EXPECT_NE(reads->promise.find("with sloppy quorums"), std::string::npos) << reads->promise;
   EXPECT_GT(count_anomalies(played, settings)[Family::kStaleness].count, 0);
   settings = of("register", Mode::kStrict);

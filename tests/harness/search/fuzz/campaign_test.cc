@@ -30,7 +30,7 @@ TEST(Swarm, EverySeedIsARunOfItsOwnAndTheSameEachTime) {
   }
   EXPECT_EQ(headers.size(), 200u);
   EXPECT_EQ(coordinations, (std::set<std::string>{"client", "server"}));
-  for (const char* name : {"kill-storage", "bad-storage", "messages", "long-outage"})
+  for (const char* name : {"kill-storage", "bad-storage", "messages", "long-outage", "narrow-links"})
     EXPECT_EQ(nemeses.erase(name), 1u) << name;
   EXPECT_EQ(nemeses.size(), simulated_nemeses().size()) << "every kind of fault has its turn";
 }

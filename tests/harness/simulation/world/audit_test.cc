@@ -7,9 +7,9 @@
 
 #include "harness/simulation/world/quorums.h"
 #include "harness/simulation/world/steady_cluster.h"
-#include "node/antientropy/recovery.h"
 #include "node/base/hash.h"
 #include "node/reconfiguration/paxos.h"
+#include "node/reconfiguration/transfer.h"
 #include "node/replica/replica.h"
 #include "node/wire/resp.h"
 
@@ -30,7 +30,7 @@ class Rules : public ::testing::Test {
     for (const std::string& name : names_) options.peers.push_back({name, "10.0.0.1:1"});
     options.name = names_.front();
     quorums_.on_start(options);
-    for (int node = 0; node < kNodes; ++node) put(node, Table::kState, node::Recovery::kCompleteKey, "");
+    for (int node = 0; node < kNodes; ++node) put(node, Table::kState, node::Transfer::kCompleteKey, "");
   }
 
   // Writes to the node's disk and syncs at once.
@@ -182,9 +182,9 @@ TEST_F(AnAcknowledgedWrite, IsOnWOwnersFromThenOn) {
   // The second replica loses its disk. It may lack the acknowledged write until it declares its recovery complete.
   disks_[1].erase();
   quorums_.on_lost_disk();
-  put(2, Table::kState, node::Recovery::kCompleteKey, "");
+  put(2, Table::kState, node::Transfer::kCompleteKey, "");
   EXPECT_EQ(broken_.size(), 1u);
-  put(1, Table::kState, node::Recovery::kCompleteKey, "");
+  put(1, Table::kState, node::Transfer::kCompleteKey, "");
   EXPECT_EQ(broken_.size(), 2u);
 }
 

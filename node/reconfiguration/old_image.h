@@ -13,14 +13,13 @@
 #include <map>
 #include <string>
 
-#include "node/antientropy/recovery.h"
-#include "node/replica/replica.h"
+#include "node/reconfiguration/transfer.h"
 
 namespace node {
 
 class OldImage {
  public:
-  OldImage(Replica& replica, Recovery& recovery);
+  OldImage(Replica& replica, Transfer& transfer);
 
   // Remembers the wall clock time, in ms, of the last disk write before this start. The time is accurate to about a
   // second.
@@ -38,7 +37,7 @@ class OldImage {
   void end(Turn& turn, bool sources_were_complete);
 
   Replica& replica_;
-  Recovery& recovery_;
+  Transfer& transfer_;
   uint64_t written_ms_ = 0;
   std::map<std::string, std::string> aside_;  // storage key → encoded record
 };

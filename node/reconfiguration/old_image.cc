@@ -1,11 +1,11 @@
-#include "node/antientropy/old_image.h"
+#include "node/reconfiguration/old_image.h"
 
 #include <utility>
 
 namespace node {
 
-OldImage::OldImage(Replica& replica, Recovery& recovery) : replica_(replica), recovery_(recovery) {
-  recovery_.before_end = [this](Turn& turn, bool sources_were_complete) { end(turn, sources_were_complete); };
+OldImage::OldImage(Replica& replica, Transfer& transfer) : replica_(replica), transfer_(transfer) {
+  transfer_.before_recovered = [this](Turn& turn, bool sources_were_complete) { end(turn, sources_were_complete); };
 }
 
 void OldImage::load(const std::string& key, std::string value) {
@@ -14,12 +14,9 @@ void OldImage::load(const std::string& key, std::string value) {
 
 // Sets ReadGuard::may_resurrect if the disk is so old that its records could bring back deleted keys. "Old" means more
 // than half of reap_after, the time for which tombstones are kept; the other half allows for clock skew.
-//
-// A cluster without a name is exempt. Its members may run an old version, which never sends the Hello message that
-// clears the flag.
 void OldImage::begin(Turn& turn) {
   const auto safe = std::chrono::duration_cast<WallTime>(replica_.options().reap_after) / 2;
-  replica_.guard.may_resurrect = !replica_.table().cluster.is_null() && turn.wall > WallTime(written_ms_) + safe;
+  replica_.guard.may_resurrect = turn.wall > std::chrono::milliseconds(written_ms_) + safe;
 }
 
 void OldImage::recognise(Turn& turn) {
@@ -37,7 +34,7 @@ void OldImage::recognise(Turn& turn) {
     replica_.records.hide_erased(turn.now);
     replica_.hints.hide_erased(turn.now);
   }
-  recovery_.begin_anew(turn);
+  transfer_.recover(turn);
 }
 
 void OldImage::set_aside(Turn& turn, const std::string& storage_key, const Record& record) {
