@@ -138,12 +138,104 @@ Result<void> erasing_tombstones(const Scratch& scratch, Table& table) {
   return {};
 }
 
+// ---- Each of the following runs at a usual size, and at ten times that
+
+// The processor time of one request, in microseconds.
+Result<double> cost_of(const Servers& servers, const Requests& requests) {
+  const double before = servers.cpu();
+  if (auto done = prepare(servers, requests); !done) return tl::unexpected(done.error());
+  return (servers.cpu() - before) * 1e6 / static_cast<double>(requests.size());
+}
+
+// Redis has no carts, so CART.ADD is compared with its SADD. Each CART.ADD adds a tag, so the cart grows by half.
+Result<void> on_growing_key(const Scratch& scratch, Table& table, int scale) {
+  const int members = 960 * scale;
+  const auto cluster = capped_nodes(scratch, Storage::kMemory), server = redis(scratch, false);
+  if (!cluster || !server) return tl::unexpected(cluster ? server.error() : cluster.error());
+  const auto requests = [&](const std::string& command, int count) {
+    return numbered(count, [&](const std::string& n) -> std::vector<std::string> {
+      const std::string member = fmt::format("member:{}", std::stoi(n) % members);
+      if (command == "CART.ADD") return {command, "cart", member, "1", "TIMEOUT", "60000"};
+      return {command, "set", member};
+    });
+  };
+  for (const auto& [servers, command] : {std::pair(&*cluster, "SADD"), {&*cluster, "CART.ADD"}, {&*server, "SADD"}}) {
+    if (auto done = prepare(*servers, requests(command, members)); !done) return done;
+  }
+  for (const std::string command : {"SISMEMBER", "SADD", "CART.ADD"}) {
+    const auto ours = cost_of(*cluster, requests(command, members / 2));
+    const auto theirs = cost_of(*server, requests(command == "CART.ADD" ? "SADD" : command, 500'000));
+    if (!ours || !theirs) return tl::unexpected(ours ? theirs.error() : ours.error());
+    table.line(fmt::format("pipelined {} at {} members", command, members), fmt::format("{:.0f} processor µs", *ours),
+               fmt::format("{:.0f} times that of redis-server", *ours / *theirs));
+  }
+  return {};
+}
+
+Result<void> idle_with_tombstones(const Scratch& scratch, Table& table, int scale) {
+  constexpr std::chrono::seconds kScan{10};  // a scan of all slots takes 8 s
+  const int keys = 100'000 * scale;
+  const auto cluster = capped_nodes(scratch, Storage::kMemory);
+  if (!cluster) return tl::unexpected(cluster.error());
+  for (int part = 0; part < scale; ++part) {
+    for (const bool deletes : {false, true}) {
+      const auto request = [&](const std::string& n) -> std::vector<std::string> {
+        const std::string key = fmt::format("{}:{}", part, n);
+        if (deletes) return {"DEL", key, "TIMEOUT", "60000"};
+        return {"SET", key, "v", "TIMEOUT", "60000"};
+      };
+      if (auto done = prepare(*cluster, numbered(keys / scale, request)); !done) return done;
+    }
+  }
+  std::this_thread::sleep_for(kScan);
+  const double before = cluster->cpu();
+  std::this_thread::sleep_for(kScan);
+  table.line(fmt::format("an idle node with {} tombstones", keys),
+             fmt::format("{:.1f} %", 100 * (cluster->cpu() - before) / kScan.count() / kNodes), "of a processor");
+  return {};
+}
+
+Result<void> with_a_dead_home(const Scratch& scratch, Table& table, int scale) {
+  auto cluster = capped_nodes(scratch, Storage::kMemory);
+  if (!cluster) return tl::unexpected(cluster.error());
+  cluster->processes.pop_back();
+  std::this_thread::sleep_for(std::chrono::seconds(2));
+  const Requests writes(100, {"SET", "key", std::string(100'000, 'v'), "TIMEOUT", "600000"});
+  take_peak_mib(*cluster);
+  const int64_t memory = take_peak_mib(*cluster);
+  for (int part = 0; part < 10 * scale; ++part) {
+    if (auto done = prepare(*cluster, writes); !done) return done;
+  }
+  table.line(fmt::format("{} SETs of 100 kB while a home is dead", 1000 * scale),
+             fmt::format("{} MiB", take_peak_mib(*cluster) - memory), "more memory; their TIMEOUT is 10 minutes");
+  return {};
+}
+
+Result<void> after_short_sessions(const Scratch& scratch, Table& table, int scale) {
+  const int sessions = 3'000 * scale;
+  const auto cluster = capped_nodes(scratch, Storage::kMemory);
+  if (!cluster) return tl::unexpected(cluster.error());
+  std::this_thread::sleep_for(std::chrono::seconds(2));  // a new cluster makes no snapshot in its first second
+  const auto increment = [](const std::string& n) -> std::vector<std::string> {
+    return {"COUNTER.INCR", "counter", "1", "ID", n, "1", "1", "0", "TIMEOUT", "60000"};
+  };
+  measure_pipeline(table, fmt::format("{} sessions increment a counter once", sessions), *cluster,
+                   numbered(sessions, increment));
+  measure_pipeline(table, "  its snapshot", *cluster, {{"SNAPSHOT", "0", "16383", "0"}});
+  return {};
+}
+
 }  // namespace
 
 Result<void> costs(const Scratch& scratch, Table& table) {
   table.text(fmt::format("Each node may use {} MiB of memory.", kMemoryCapMib));
   for (const auto measure : {on_large_set, on_large_values, after_long_timeouts, erasing_tombstones}) {
     if (auto done = measure(scratch, table); !done) return done;
+  }
+  for (const auto measure : {on_growing_key, idle_with_tombstones, with_a_dead_home, after_short_sessions}) {
+    for (const int scale : {1, 10}) {
+      if (auto done = measure(scratch, table, scale); !done) return done;
+    }
   }
   return {};
 }

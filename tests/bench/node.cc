@@ -85,7 +85,7 @@ Result<double> throughput(const Scratch& scratch, Table& table, Terminal& progre
   }
   for (const Series& series : {redis1, redis16, synced, memory1, memory16, hot16, lmdb, stored}) print(table, series);
   table.goal("in memory, to redis-server", memory1.mean() / redis1.mean(), 0.5);
-  table.goal("in memory pipelined, to redis-server", memory16.mean() / redis16.mean(), 0.35);
+  table.goal("in memory pipelined, to redis-server", memory16.mean() / redis16.mean(), 0.5);
   table.goal("LMDB SET, to appendfsync always", median(lmdb.set) / median(synced.set), 0.35);
   table.goal("Redis storage, to redis-server", stored.mean() / redis1.mean(), 0.8 * 54 / 140);
   table.line("processor time an operation, all nodes", fmt::format("{:.1f} µs", cpu_us), "not pipelined");
