@@ -19,13 +19,15 @@ RUN for link in lab/*/*/*/part.h; do ln -sfr node/plugin/part.h "$link"; done \
   && for link in lab/*/*/*/protocol.* lab/*/*/*/retries.py; do ln -sfr "lab/protocol/${link##*/}" "$link"; done \
   && for link in lab/*/checks; do ln -sfrn lab/checks "$link"; done && chmod -R a+rX .
 ENV DYNAMOCS_LAB=/opt/dynamocs/lab
+# The private seed of `lab grade` must outlive the container, as the volume of compose.yaml does.
+ENV XDG_STATE_HOME=/var/cache/dynamocs/state
 # A laptop's Docker has many processors, but little memory for each compiler.
 ARG JOBS=2
 RUN CMAKE_BUILD_PARALLEL_LEVEL=$JOBS bin/harness version && cmake --install build/release && rm -rf build
 # Without --build-arg SOLUTIONS=yes, the lab is an export. The layers above still have the clone, so the image for
 # students is lab/Containerfile.
 ARG SOLUTIONS=no
-RUN [ "$SOLUTIONS" = yes ] || { harness lab export course && rm -r lab tests && mv course/lab lab && rm -r course; }
+RUN [ "$SOLUTIONS" = yes ] || { harness lab export --self-study course && rm -r lab tests && mv course/lab lab && rm -r course; }
 
 WORKDIR /dynamocs
 ENTRYPOINT ["/opt/dynamocs/cmake/as_owner.sh"]

@@ -18,7 +18,7 @@ target_link_libraries(harness_search PUBLIC harness_lib PRIVATE nlohmann_json::n
 
 # The search of placements, and how to talk to a program in JSON.
 add_library(harness_placement STATIC base/json_program.cc)
-target_link_libraries(harness_placement PUBLIC harness_base nlohmann_json::nlohmann_json PRIVATE fmt::fmt)
+target_link_libraries(harness_placement PUBLIC harness_base nlohmann_json::nlohmann_json PRIVATE harness_hosts fmt::fmt)
 
 # The command line is a library, so that the lab, the benchmarks and tests can build a harness with more in it.
 add_library(harness_cli STATIC)

@@ -113,6 +113,7 @@ struct Options {
   // ---- For tests (testing/switches.h); in production they keep these defaults
   bool non_expanding = false;
   bool debug_commands = false;
+  std::string debug_password;
   Bug bug = Bug::kNone;
   std::string plugin_file;             // path of a student's plug-in library (plugin/part.h); empty: none
   const plugin::Plug* plug = nullptr;  // the plug-in loaded from the path in `plugin_file`

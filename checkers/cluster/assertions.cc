@@ -55,6 +55,9 @@ void leave_out_files(const std::vector<Assertion>& files, Result& result) {
     result.leave_out(state == kEmptyFile ? Gap::kEmptyAssertionFiles : Gap::kUnreadableAssertions,
                      std::ranges::count(files, state, &Assertion::state),
                      first->process + (first->details.empty() ? "" : ": " + first->details));
+    result.doubt(Unknown::kSetUp,
+                 "assertions may have been lost: flush each one, and give each process a file of its own "
+                 "(docs/guides/nightly.md)");
   }
 }
 
@@ -130,8 +133,8 @@ Result check_assertions(const CheckerInput& input) {
   result.examined = {"assertions", std::ranges::count_if(reached, [](const auto& each) { return each.second; })};
   result.details.set("reached", Map(reached.begin(), reached.end()));
   result.leave_out(Gap::kDiskExits, allowed);
-  leave_out_files(files, result);
   add_by_signature(std::move(witnesses), result);
+  leave_out_files(files, result);
   result.summary = fmt::format("{} of {} reached, with {}", result.examined.count,
                                count(std::ssize(reached), "assertion"), count(result.violations, "failure"));
   for (const auto& [name, assertion] : open) result.summary += note_open_assertion(assertion, result);

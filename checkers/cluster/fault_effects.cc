@@ -280,7 +280,10 @@ Result check_fault_effects(const CheckerInput& input) {
   for (const auto& [measure, total] : effects.totals) {
     result.evidence.push_back({std::string(measure->words), total});
     result.details.set(std::string(measure->field), total);
-    if (measure->field == kKeptMappedFiles) result.leave_out(Gap::kMappedFiles, total);
+    if (measure->field == kKeptMappedFiles && total > 0) {
+      result.leave_out(Gap::kMappedFiles, total);
+      result.doubt(Unknown::kSetUp, "power cuts spared a large mapped file: map at most 64 MB, or run without --sim");
+    }
     if (measure->field == kUnsyncedChanges) result.leave_out(Gap::kIdlePowerCuts, idle_power_cuts(input, effects));
   }
   return result;

@@ -100,8 +100,7 @@ std::vector<std::string> allowed(const Judgement& judgement) {
     for (const auto& [number, assumed, witness] : result.exemptions) {
       if (std::ranges::count(kinds, witness.anomaly) > 0) continue;
       kinds.push_back(witness.anomaly);
-      const std::string some =
-          assumed > 0 && assumed < number ? fmt::format(" ({} with no visible cause)", assumed) : "";
+      const std::string some = assumed > 0 && assumed < number ? fmt::format(" ({} assumed)", assumed) : "";
       lines.push_back(fmt::format("{}{}{} {}", describe_exempted(witness, number), some,
                                   number == 1 ? ":" : "; for example,", witness.explanation));
     }

@@ -1,22 +1,21 @@
 #include "harness/base/confinement.h"
 
 #include <fcntl.h>
-#include <linux/landlock.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstdint>
-
 #include <utility>
+
 #include "harness/base/call_filter.h"
 #include "harness/base/subprocess.h"
 #include "harness/base/system_calls.h"
+#include "harness/base/write_rules.h"
 
 namespace harness {
 
@@ -26,50 +25,30 @@ namespace {
 
 // ---- Restricting file access with Landlock
 
-long landlock_version() { return ::syscall(SYS_landlock_create_ruleset, nullptr, 0, LANDLOCK_CREATE_RULESET_VERSION); }
-
-constexpr uint64_t kRead = LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_READ_DIR;
-constexpr uint64_t kRefer = 1u << 13;     // a Landlock access right, known since version 2
-constexpr uint64_t kTruncate = 1u << 14;  // a Landlock access right, known since version 3
-constexpr uint64_t kOfFiles =
-    LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_WRITE_FILE | kTruncate;
-
-// Allows `access` to a path. A path that is missing or is a link gets no rule.
-void allow_path(const Fd& rules, const fs::path& path, uint64_t access) {
-  const Fd file(::open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
-  struct stat status {};
-  if (!file || ::fstat(file.get(), &status) != 0 || S_ISLNK(status.st_mode)) return;
-  const landlock_path_beneath_attr rule{S_ISDIR(status.st_mode) ? access : access & kOfFiles, file.get()};
-  ::syscall(SYS_landlock_add_rule, rules.get(), LANDLOCK_RULE_PATH_BENEATH, &rule, 0);
-}
-
 // Allows reading everything under `path` except the `hidden` folders. Landlock has no deny rules. So instead of
 // allowing the parent of a hidden folder, this allows each of the parent's other entries.
 void allow_reading_except(const Fd& rules, const fs::path& path, const std::vector<fs::path>& hidden) {
   if (std::find(hidden.begin(), hidden.end(), path) != hidden.end()) return;
   const std::string prefix = (path / "").string();
   const auto is_inside = [&prefix](const fs::path& each) { return each.native().starts_with(prefix); };
-  if (std::none_of(hidden.begin(), hidden.end(), is_inside)) return allow_path(rules, path, kRead);
+  if (std::none_of(hidden.begin(), hidden.end(), is_inside)) return allow_path(rules, path, rights_to_read());
   std::error_code error;
   for (fs::directory_iterator entry(path, error); !error && entry != fs::directory_iterator(); entry.increment(error)) {
     allow_reading_except(rules, entry->path(), hidden);
   }
 }
 
-tl::expected<void, std::string> restrict_files(const Confinement& confinement, long version) {
-  const uint64_t everything = (kRefer - 1) | (version >= 2 ? kRefer : 0) | (version >= 3 ? kTruncate : 0);
-  const Fd rules(static_cast<int>(::syscall(SYS_landlock_create_ruleset, &everything, sizeof everything, 0)));
-  if (!rules) return errno_error("Landlock");
-  std::vector<fs::path> hidden = confinement.hidden;
-  hidden.insert(hidden.end(), {"/proc", "/sys", "/dev"});
-  allow_reading_except(rules, "/", hidden);
+tl::expected<void, std::string> restrict_files(const Confinement& confinement) {
+  const auto rules = make_landlock_rules(all_file_rights());
+  if (!rules) return tl::unexpected(rules.error());
+  for (const fs::path& path : confinement.readable) allow_reading_except(*rules, path, confinement.hidden);
   for (const char* harmless : {"/proc/self/", "/proc/cpuinfo", "/proc/meminfo", "/sys/devices/system/cpu", "/dev/zero",
                                "/dev/random", "/dev/urandom"}) {
-    allow_path(rules, harmless, kRead);
+    allow_path(*rules, harmless, rights_to_read());
   }
-  allow_path(rules, "/dev/null", everything);
-  allow_path(rules, confinement.home, confinement.writes_at_home ? everything : kRead);
-  if (::syscall(SYS_landlock_restrict_self, rules.get(), 0) != 0) return errno_error("Landlock");
+  allow_path(*rules, "/dev/null", all_file_rights());
+  allow_path(*rules, confinement.home, confinement.writes_at_home ? all_file_rights() : rights_to_read());
+  if (!obey_landlock_rules(rules->get())) return errno_error("Landlock");
   return {};
 }
 
@@ -196,14 +175,15 @@ bool confine_before_exec() {
 
 }  // namespace
 
+std::vector<fs::path> system_folders() {
+  return {"/bin", "/sbin", "/lib", "/lib32", "/lib64", "/usr", "/etc", "/nix/store"};
+}
+
 bool has_landlock() { return landlock_version() >= 1; }
 
 tl::expected<void, std::string> confine(const Confinement& confinement) {
   if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return errno_error("setting PR_SET_NO_NEW_PRIVS");
-  const long version = landlock_version();
-  if (version >= 1) {
-    if (auto done = restrict_files(confinement, version); !done) return done;
-  }
+  if (auto done = has_landlock() ? restrict_files(confinement) : Status(); !done) return done;
   return restrict_calls(confinement.writes_at_home);
 }
 

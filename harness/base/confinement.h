@@ -2,7 +2,7 @@
 // needs no privileges and no namespaces. It cannot be undone, and all descendants inherit it.
 //
 //   seccomp    allows a list of system calls: no sockets, locks, System V memory, tracing, or signals to others
-//   Landlock   forbids writing except to /dev/null, and reading hidden folders or other processes' entries in /proc
+//   Landlock   forbids writing except to /dev/null, and reading all that is not listed
 //
 // Landlock needs Linux 5.13. Without it, seccomp forbids opening anything for writing, and only file permissions limit
 // reading. Side channels, such as the load of the machine, are not blocked.
@@ -16,9 +16,12 @@
 
 namespace harness {
 
+std::vector<std::filesystem::path> system_folders();  // those of the system's programs, libraries and their settings
+
 struct Confinement {
-  // `hidden` and `home` must be absolute paths without links.
-  std::vector<std::filesystem::path> hidden = {};  // folders that cannot be read
+  // All paths must be absolute, and contain no links.
+  std::vector<std::filesystem::path> readable = system_folders();
+  std::vector<std::filesystem::path> hidden = {};  // folders inside `readable` that cannot be read
   std::filesystem::path home = {};                 // a folder that can be read, even inside a hidden folder
   bool writes_at_home = false;  // Lets a compiler write in `home`. Without Landlock, this allows writing anywhere.
 };

@@ -143,7 +143,7 @@ int EventLoop::connect_error(const Fd& socket) {
 
 Io::Started EventLoop::start(const std::vector<std::string>& argv, const Subprocess::Options& options) {
   Subprocess::Options placed = options;
-  placed.mount_namespace = mount_namespace_;
+  placed.enclosure = enclosure_;
   placed.before_exec = [&options] {
     return forbid_signals_to_init() && (!options.before_exec || options.before_exec());
   };

@@ -30,8 +30,8 @@ class EventLoop : public Loop, public Io {
   tl::expected<Fd, int> connect(const sockaddr_in& address) override;
   int connect_error(const Fd& socket) override;
   Started start(const std::vector<std::string>& argv, const Subprocess::Options& options) override;
-  // From now on start() runs programs in this mount namespace, whose descriptor the caller keeps open.
-  void start_programs_in(int mount_namespace) { mount_namespace_ = mount_namespace; }
+  // From now on start() runs programs in this enclosure, whose descriptors the caller keeps open.
+  void start_programs_in(const Enclosure& enclosure) { enclosure_ = enclosure; }
 
  private:
   void arm_tick();
@@ -44,7 +44,7 @@ class EventLoop : public Loop, public Io {
   std::unique_ptr<Alarm> tick_alarm_;
   SteadyClock::time_point tick_due_;
   Call tick_call_;
-  int mount_namespace_ = -1;
+  Enclosure enclosure_;
   std::mutex mutex_;
   std::vector<Call> posted_;
 };

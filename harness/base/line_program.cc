@@ -35,7 +35,8 @@ tl::expected<std::unique_ptr<LineProgram>, std::string> LineProgram::start(const
   std::vector<std::string> command = argv;
   if (argv[0].find('/') == std::string::npos) command[0] = find_program(argv[0]);
   auto program = start([&](int input, int output) {
-    return Subprocess::start(command, {.input = input, .output = output, .errors = errors});
+    return Subprocess::start(command,
+                             {.input = input, .output = output, .errors = errors, .enclosure = options.enclosure});
   });
   if (!program) return failed(program.error());
   if (const auto started = (*program)->process_.started(); !started) return failed(strerror(started.error().number));

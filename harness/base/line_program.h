@@ -24,6 +24,7 @@ class LineProgram : public LineChannel {
     bool quiet = false;                    // discard the program's standard error
     std::function<bool()> cancelled = {};  // polled while waiting; true ends the wait with an error
     int errors = -1;                       // unless `quiet`: as Subprocess::Options::errors
+    Enclosure enclosure = {};
   };
   // argv[0] is searched on PATH. The program and its descendants are killed by the destructor. If an answer takes
   // longer than `timeout` (as ProgramTimer counts), that request and all later ones fail.

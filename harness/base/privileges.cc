@@ -110,6 +110,13 @@ tl::expected<void, std::string> become_root_inside(uid_t user, gid_t group) {
   return {};
 }
 
+bool keep_own_ids(uid_t user, gid_t group) {
+  if (user == 0 && ::geteuid() == 0) return true;  // share_all_ids() has written the maps
+  return write_proc("/proc/self/setgroups", "deny") &&
+         write_proc("/proc/self/gid_map", fmt::format("{0} {0} 1", group)) &&
+         write_proc("/proc/self/uid_map", fmt::format("{0} {0} 1", user));
+}
+
 std::string why_no_namespaces(int error) {
   if (error == ENOSPC) return why_out_of_namespaces();
   if (error != EPERM && error != EACCES) return fmt::format("creating namespaces: {}", std::strerror(error));
@@ -146,9 +153,11 @@ std::string why_no_fuse(int error) {
 
 std::string container_remedy(std::string_view flags) {
   if (!in_container()) return "";
-  const bool compose_lacks_it = flags.starts_with("--device") || flags.starts_with("--security-opt");
+  const char* service = flags.starts_with("--device")         ? "full"
+                        : flags.starts_with("--security-opt") ? "faults"
+                                                              : nullptr;
   return fmt::format(". Start the container with `{}` (Docker, Podman){}", flags,
-                     compose_lacks_it ? ", or by `docker compose run --rm dynamocs-full`" : "");
+                     service != nullptr ? fmt::format(", or by `docker compose run --rm dynamocs-{}`", service) : "");
 }
 
 // A filter cannot tell this process from another, so it is tried on itself.

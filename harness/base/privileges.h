@@ -24,6 +24,9 @@ void share_all_ids(pid_t child);
 // `user` and `group` are its ids outside, which will own the files that it creates.
 tl::expected<void, std::string> become_root_inside(uid_t user, gid_t group);
 
+// Gives the caller the same ids in the user namespace that it has just entered as it has outside. A failure sets errno.
+bool keep_own_ids(uid_t user, gid_t group);
+
 // Each explains the errno of a failed call, and names the remedy.
 std::string why_no_namespaces(int error);  // clone() or unshare()
 std::string why_no_fuse(int error);        // opening /dev/fuse

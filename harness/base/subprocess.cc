@@ -71,7 +71,10 @@ std::string Subprocess::End::exceeded_limit() const {
 
 tl::expected<Subprocess, std::string> Subprocess::start(const std::vector<std::string>& argv, const Options& options) {
   if (argv.empty()) return tl::make_unexpected("no command to start");
-  std::vector<char*> words = pointers_to(argv), environment = environment_with(options.environment);
+  std::vector<std::string> added = options.environment;
+  if (const std::string& folder = options.enclosure.temporary_folder; !folder.empty())
+    added.insert(added.begin(), "TMPDIR=" + folder);
+  std::vector<char*> words = pointers_to(argv), environment = environment_with(added);
   words.push_back(nullptr);
   environment.push_back(nullptr);
   return start_subreaper(argv.front(), {.options = options, .argv = words.data(), .environment = environment.data()});

@@ -33,6 +33,15 @@ struct ProcessLimits {
   uint64_t max_memory_mb() const { return memory_mb > 0 ? static_cast<uint64_t>(memory_mb) : 2048; }
 };
 
+// Keeps a program from changing the machine's files (harness/hosts/guard/file_guard.h). Its maker owns the descriptors,
+// of which any may be -1.
+struct Enclosure {
+  int user_namespace = -1;
+  int mount_namespace = -1;           // the working directory keeps its path
+  int write_rules = -1;               // of write_rules.h
+  std::string temporary_folder = {};  // for TMPDIR, if the rules forbid the usual one
+};
+
 // Only one thread at a time may use a Subprocess.
 class Subprocess {
  public:
@@ -54,7 +63,7 @@ class Subprocess {
     // A file that gets the program's output and errors through a pipe. If the program had the file itself,
     // `echo >/dev/stderr` would empty it.
     int log = -1;
-    int mount_namespace = -1;  // as `network_namespace`; the working directory keeps its path
+    Enclosure enclosure = {};
   };
   struct End {
     int code = 0;

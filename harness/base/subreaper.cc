@@ -14,6 +14,7 @@
 #include <climits>
 
 #include "harness/base/process_tree.h"
+#include "harness/base/write_rules.h"
 
 namespace harness {
 namespace {
@@ -41,12 +42,14 @@ bool enter_mounts(int mount_namespace) {
 }
 
 void take_place(const Subprocess::Options& options, pid_t subreaper, int failures) {
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (getppid() != subreaper) _exit(kNotStarted);
+  const Enclosure& enclosure = options.enclosure;
   if ((options.network_namespace >= 0 && setns(options.network_namespace, CLONE_NEWNET) != 0) ||
-      (options.mount_namespace >= 0 && !enter_mounts(options.mount_namespace))) {
+      (enclosure.user_namespace >= 0 && setns(enclosure.user_namespace, CLONE_NEWUSER) != 0) ||
+      (enclosure.mount_namespace >= 0 && !enter_mounts(enclosure.mount_namespace))) {
     fail_to_start(failures, SubreaperReport::Step::kNamespace);
   }
+  prctl(PR_SET_PDEATHSIG, SIGKILL);  // only now, because a change of credentials may clear it
+  if (getppid() != subreaper) _exit(kNotStarted);
   const int streams[] = {options.input, options.output, options.errors};
   for (int stream = STDIN_FILENO; stream <= STDERR_FILENO; ++stream) {
     if (streams[stream] < 0) continue;
@@ -61,6 +64,8 @@ void take_place(const Subprocess::Options& options, pid_t subreaper, int failure
   take_place(orders.options, subreaper, failures);
   reset_signals();
   if (orders.options.before_exec && !orders.options.before_exec())
+    fail_to_start(failures, SubreaperReport::Step::kFork);
+  if (const int rules = orders.options.enclosure.write_rules; rules >= 0 && !obey_landlock_rules(rules))
     fail_to_start(failures, SubreaperReport::Step::kFork);
   if (Subprocess::before_every_exec != nullptr && !Subprocess::before_every_exec())
     fail_to_start(failures, SubreaperReport::Step::kFork);

@@ -2,7 +2,7 @@ target_sources(harness_cli PRIVATE
   check.cc
   command_line.cc
   completion.cc
-  compose.cc
+  compose.cc compose_config.cc
   convert.cc
   debug.cc
   explore.cc

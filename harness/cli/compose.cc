@@ -9,36 +9,13 @@
 #include <set>
 
 #include "harness/base/comma_list.h"
-#include "harness/base/command.h"
-#include "harness/base/printable.h"
-#include "harness/base/read_file.h"
-#include "harness/systems/program/replaced.h"
+#include "harness/cli/compose_config.h"
 #include "harness/systems/program/target_file.h"
 
 namespace harness {
 namespace {
 
 using ComposeJson = nlohmann::json;
-
-tl::expected<std::string, std::string> run_compose(const std::string& file, const TargetDraft::Words& profiles) {
-  if (const auto readable = read_file(file); !readable) return readable;
-  std::vector<std::string> argv = {find_program("docker-compose")};
-  if (argv[0].empty()) argv = {find_program("docker"), "compose"};
-  constexpr char kRemedy[] = "install Docker Compose 2 or later (conda-forge's package is docker-compose)";
-  if (argv[0].empty()) return tl::unexpected(fmt::format("neither docker-compose nor docker is on PATH: {}", kRemedy));
-  argv.insert(argv.end(), {"--file", absolute(std::filesystem::path(file))});
-  for (const std::string& profile : profiles) argv.insert(argv.end(), {"--profile", profile});
-  argv.insert(argv.end(), {"config", "--format", "json"});
-  auto command = Command::start({.argv = argv, .errors_apart = true});
-  if (!command) return tl::unexpected(command.error());
-  const Finished end = command->wait();
-  if (end.exit_code != 0) {
-    return tl::unexpected(fmt::format("Compose cannot read {}. Correct the file, or {}:\n{}", file, kRemedy,
-                                      end.errors.substr(0, end.errors.find_last_not_of('\n') + 1)));
-  }
-  fmt::print(stderr, "{}", defused(end.errors));  // such as variables that are not set
-  return replaced(end.output, "$$", "$");         // Compose prints a compose file, in which $ is escaped
-}
 
 // Null if the field is missing. Null has no items.
 const ComposeJson& compose_field(const ComposeJson& object, const char* name) {
@@ -121,19 +98,23 @@ TargetDraft::Words health_check_of(const ComposeJson& service) {
   TargetDraft::Words words = check["test"];
   if (words.front() == "CMD-SHELL") words.insert(words.begin() + 1, {"/bin/sh", "-c"});
   words.erase(words.begin());
-  std::ranges::transform(words, words.begin(), without_placeholders);
+  std::ranges::transform(words, words.begin(), with_variables);
   return words;
 }
 
 // `container` is the name that Compose gives to one of several replicas, or "".
 TargetDraft::Node node_of_service(const std::string& name, const ComposeJson& service, const std::string& container) {
   TargetDraft::Node node{.ready = health_check_of(service), .working_directory = compose_text(service, "working_dir")};
-  for (const ComposeJson& word : compose_field(service, "command")) node.command.push_back(without_placeholders(word));
+  for (const ComposeJson& word : compose_field(service, "command")) node.command.push_back(with_variables(word));
   for (const auto& each : compose_field(service, "environment").items()) {
-    if (!each.value().is_null()) node.environment[each.key()] = without_placeholders(each.value());
+    if (!each.value().is_null()) node.environment[each.key()] = with_variables(each.value());
   }
   if (!compose_field(service, "entrypoint").is_null())
     node.entry_point = service["entrypoint"].get<TargetDraft::Words>();
+  if (node.entry_point && std::ranges::any_of(*node.entry_point, has_variable)) {  // only a command has placeholders
+    std::ranges::transform(*node.entry_point, std::inserter(node.command, node.command.begin()), with_variables);
+    node.entry_point->clear();
+  }
   node.host_name = container.empty() ? compose_text(service, "hostname") : container;
   if (node.host_name.empty()) node.host_name = name;
   std::set<std::string> aliases = {name, compose_text(service, "container_name")};
@@ -245,12 +226,12 @@ tl::expected<ComposedCluster, std::string> read_compose_file(const std::string& 
   TargetDraft::Words profiles = choice.profiles;
   if (const char* usual = std::getenv("COMPOSE_PROFILES"); usual != nullptr && profiles.empty())
     profiles = comma_list(usual);
-  // Compose prints only the services that would start. But the others may be the nodes, or may be unusable here.
-  auto printed = run_compose(file, {"*"});
-  if (!printed) printed = run_compose(file, profiles);
-  if (!printed) return tl::unexpected(printed.error());
   try {
-    const ComposeJson project = ComposeJson::parse(*printed);
+    // Compose prints only the services that would start. But the others may be the nodes, or may be unusable here.
+    auto printed = compose_config(file, {"*"});
+    if (!printed) printed = compose_config(file, profiles);
+    if (!printed) return tl::unexpected(printed.error());
+    const ComposeJson& project = *printed;
     const ComposeJson& all = project.at("services");
     auto cluster =
         (choice.services.empty() ? services_of_commonest_image(all, profiles) : choice.services)

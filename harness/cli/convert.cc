@@ -87,6 +87,8 @@ int convert_command(const ConvertFlags& flags) {
   if (!source) return complain(source.error().exit_code, source.error().message);
   std::ofstream file;
   if (flags.output) {
+    if (std::error_code ignored; std::filesystem::equivalent(*flags.output, source->name, ignored))
+      return complain(kBadArguments, fmt::format("--output {} would overwrite the history", *flags.output));
     file.open(*flags.output, std::ios::binary | std::ios::trunc);
     if (!file) return complain(kBadArguments, errno_text("cannot write " + *flags.output));
   }

@@ -10,6 +10,7 @@
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/options.h"
+#include "harness/cli/own_run.h"
 #include "harness/cli/run_argument.h"
 #include "harness/report/story/subject.h"
 #include "harness/search/debug/failure_site.h"
@@ -42,6 +43,7 @@ Exit codes
 
 struct DebugFlags {
   std::string finding, node, target;
+  TypedFlags code;  // the other flags that name programs
   std::optional<Millis> at;
 };
 
@@ -155,7 +157,8 @@ int debug_command(DebugFlags flags) {
   const auto finding = run_meant_by(flags.finding);
   if (!finding) return complain(kBadArguments, finding.error());
   flags.finding = *finding;
-  TypedFlags typed = {{"sim", ""}};
+  TypedFlags typed = flags.code;
+  typed["sim"] = "";
   if (!flags.target.empty()) typed["target"] = flags.target;
   const auto setup = flags_of_replay(flags.finding, typed).and_then(set_up_run);
   if (!setup) return refuse_flags(setup.error());
@@ -179,6 +182,7 @@ CarryOut add_debug(CLI::App& app) {
   add_value(app, "--node", "NAME", flags->node,
             "the node or sidecar to stop (default: the one that fails; with --at, n1)");
   add_value(app, "--target", "SYSTEM", flags->target, "the store to replay (default: the one that the finding names)");
+  add_code_flags(app, flags->code);
   return [flags] { return debug_command(*flags); };
 }
 

@@ -335,7 +335,6 @@ int fuzz_command(const TypedFlags& of_seeds, TypedFlags of_search) {
   Terminal terminal(json ? stderr : stdout);
   const SearchStrategy& strategy = *setup->strategy;
   if (const std::string warning = strategy.warning(); !warning.empty()) terminal.print_line(wrap(warning, 0));
-  if (const std::string warning = unprotected_warning(*setup->system); !warning.empty()) terminal.print_line(warning);
   settings.frame.pace = strategy.pace(settings.frame);
   if (const auto run = settings_of_seed(settings.frame, strategy, settings.first_seed, settings.from); !run)
     return complain(kBadArguments, "--from: " + run.error());

@@ -9,6 +9,7 @@
 #include "harness/cli/fuzz.h"
 #include "harness/cli/fuzz_report.h"
 #include "harness/cli/options.h"
+#include "harness/cli/own_run.h"
 #include "harness/cli/results.h"
 #include "harness/cli/series.h"
 #include "harness/report/story/subject.h"
@@ -25,6 +26,7 @@ namespace {
 struct RecheckFlags {
   std::vector<std::string> paths;
   std::string target, program;
+  TypedFlags code;  // the other flags that name programs
   SteadyClock::time_point deadline;
   int tries = 20;
   std::string known, junit, store = "store";
@@ -80,7 +82,8 @@ tl::expected<std::vector<RecheckTask>, std::string> recheck_tasks(const RecheckF
   if (paths.empty())
     return tl::unexpected(
         std::string("no finding was found: pass the folders that harness fuzz has left, or schedules"));
-  TypedFlags typed = {{"sim", ""}};
+  TypedFlags typed = flags.code;
+  typed["sim"] = "";
   if (!flags.target.empty()) typed["target"] = flags.target;
   if (!flags.program.empty()) typed["bin"] = flags.program;
   std::vector<RecheckTask> tasks;
@@ -181,6 +184,7 @@ Exit codes
   add_search_flag(app, "known", f.known);
   add_search_flag(app, "junit", f.junit);
   add_value(app, "--store", "DIR", f.store, "folder for the runs that fail");
+  add_code_flags(app, f.code);
   add_json_flag(app, f.json);
   return with_own_flags_only(app, [flags] { return recheck_command(*flags); });
 }

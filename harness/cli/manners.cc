@@ -12,6 +12,7 @@
 #include <new>
 
 #include "harness/base/program.h"
+#include "harness/base/scratch.h"
 #include "harness/base/system_calls.h"
 #include "harness/session/run_error.h"
 
@@ -66,7 +67,9 @@ int as_unix_program(const std::function<int()>& command) {
   std::signal(SIGXFSZ, SIG_IGN);  // `ulimit -f` then makes a write fail, as a full disk does
   catch_in_all_threads();
   try {
+    remove_abandoned_scratch();  // of a harness that was killed
     const int code = command();
+    remove_abandoned_scratch();  // of the workers that this one has killed
     if (code >= kBadArguments || (std::cout.flush() && std::fflush(stdout) == 0 && std::ferror(stdout) == 0))
       return code;
     return complain(kHarnessFailed, why_output_is_lost());

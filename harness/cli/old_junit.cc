@@ -35,7 +35,7 @@ void remove_old_junit(const std::vector<std::string>& arguments) {
   std::error_code ignored;
   const auto names_it = [&](const std::string& other) { return equivalent(file, other, ignored); };
   if (!is_regular_file(file, ignored) || std::ranges::any_of(others, names_it)) return;
-  if (file.extension() != ".xml" && !is_junit_of_harness(file)) return;
+  if (!is_junit_of_harness(file)) return;
   // The new file is to be written through a link, too.
   if (is_symlink(file, ignored) || !remove(file, ignored)) resize_file(file, 0, ignored);
 }

@@ -20,16 +20,17 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr const char* kMarkName = ".own-run";
+constexpr std::string_view kCodeFlags[] = {"target", "bin", "invariants", "scenario", "mend", "upgrade-from"};
 
 // Returns "" if the folder is another user's, or if its file system does not record times of creation.
-std::string identity_of(const fs::path& folder) {
+std::string identity_of(const fs::path& folder, const fs::path& working_directory = ".") {
   constexpr unsigned kWanted = STATX_UID | STATX_INO | STATX_BTIME;
   struct statx status {};
   if (statx(AT_FDCWD, folder.c_str(), 0, kWanted, &status) != 0) return "";
   if ((status.stx_mask & kWanted) != kWanted || status.stx_uid != geteuid()) return "";
   std::error_code ignored;
   return fmt::format("{}:{}.{}:{}", status.stx_ino, status.stx_btime.tv_sec, status.stx_btime.tv_nsec,
-                     fs::current_path(ignored).string());
+                     fs::canonical(working_directory, ignored).string());
 }
 
 bool is_marked(const fs::path& folder, const Flag& flag) {
@@ -45,14 +46,25 @@ bool is_marked(const fs::path& folder, const Flag& flag) {
 }  // namespace
 
 bool names_code(const Flag& flag) {
-  if (flag.name != "target")
-    return flag.name == "bin" || flag.name == "upgrade-from" || flag.name == "mend" || flag.name == "invariants" ||
-           flag.name == "scenario";
+  if (flag.name != "target") return std::ranges::count(kCodeFlags, flag.name) > 0;
   return flag.value.ends_with(".toml") || flag.value.find('/') != std::string::npos;
 }
 
-void mark_as_own(const fs::path& folder, const std::vector<Flag>& flags) {
-  std::vector<std::string> words = {identity_of(folder)};
+void add_code_flags(CLI::App& app, TypedFlags& typed) {
+  for (const std::string_view each : kCodeFlags) {
+    const std::string name(each);
+    if (app.get_option_no_throw("--" + name) != nullptr) continue;
+    const auto keep = [&typed, name](const std::string& value) { typed[name] = value; };
+    app.add_option_function<std::string>("--" + name, keep, "as for run; a schedule that you received needs it")
+        ->type_name(name == "target" ? "SYSTEM"
+                    : name == "mend" ? "LIBRARY"
+                                     : "PROGRAM")
+        ->group("Programs that the schedule names");
+  }
+}
+
+void mark_as_own(const fs::path& folder, const std::vector<Flag>& flags, const fs::path& working_directory) {
+  std::vector<std::string> words = {identity_of(folder, working_directory)};
   for (const Flag& flag : flags) {
     if (names_code(flag) && !flag.value.empty()) words.push_back(flag.name + "=" + flag.value);
   }

@@ -13,6 +13,7 @@
 #include "harness/cli/own_run.h"
 #include "harness/cli/series.h"
 #include "harness/search/fuzz/repeatable.h"
+#include "harness/settings/schedule_file.h"
 #include "harness/systems/all.h"
 
 namespace harness {
@@ -113,6 +114,9 @@ int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::str
                 const std::string& typed_command) {
   auto setup = set_up_run(flags);
   if (!setup) return refuse_flags(setup.error());
+  if (std::error_code ignored;
+      flags.contains("schedule") && equivalent(schedule_file(flags.at("schedule")), setup->settings.trace, ignored))
+    return complain(kBadArguments, fmt::format("--trace {} would overwrite the schedule", flags.at("trace")));
   auto& [system, settings] = *setup;
   settings.typed_command = typed_command;
 
@@ -120,8 +124,8 @@ int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::str
   Terminal terminal(settings.json ? stderr : stdout);
   try {
     auto result = run_with_fallback(settings, *system, terminal, began);
+    mark_as_own(result ? result->directory : result.error().directory, all_flags(settings));
     if (!result) return complain(result.error().exit_code, result.error().message);
-    mark_as_own(result->directory, all_flags(settings));
     if (json != nullptr) *json = result->json;
     if (settings.json) std::cout << result->json << std::flush;
     return checkers::exit_code(result->verdict);

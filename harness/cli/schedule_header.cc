@@ -1,11 +1,9 @@
 // Turns the header of a schedule into flags. The file may come from a stranger, so it decides nothing about this
 // machine.
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
-#include <iostream>
 
 #include "harness/base/nearest.h"
 #include "harness/base/printable.h"
@@ -58,17 +56,9 @@ std::string commands_of_target(const std::string& name) {
   }
   std::string lines;
   for (const std::vector<std::string>& command : commands) {
-    if (!command.empty()) lines += "      " + on_one_line(command_of(command)) + "\n";
+    if (!command.empty()) lines += "\n  " + on_one_line(command_of(command));
   }
   return lines;
-}
-
-bool user_agrees() {
-  if (isatty(STDIN_FILENO) == 0 || isatty(STDERR_FILENO) == 0) return true;
-  std::cerr << "Run it? [y/N] ";
-  std::string answer;
-  std::getline(std::cin, answer);
-  return answer.starts_with('y') || answer.starts_with('Y');
 }
 
 }  // namespace
@@ -85,18 +75,20 @@ tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::ve
   const std::filesystem::path path = schedule_file(file);
   file = on_one_line(path.string());
   const std::vector<std::string> header = header_arguments(schedule->header, arguments);
-  std::string code;
+  std::string needed, commands;
   for (const std::string& argument : header) {
     const Flag flag = flag_in(argument);
     if (const std::string why = why_not_in_header(flag); !why.empty())
       return tl::unexpected(fmt::format("{}: in the header, {} {}", file, argument.substr(2), why));
     if (!names_code(flag) || is_own(path, flag)) continue;
-    code += fmt::format("  --{} {}\n", flag.name, on_one_line(shell_quoted(flag.value)));
-    if (flag.name == "target") code += commands_of_target(flag.value);
+    needed += fmt::format(" --{} {}", flag.name, on_one_line(shell_quoted(flag.value)));
+    if (flag.name == "target") commands += commands_of_target(flag.value);
   }
-  if (!code.empty()) {
-    std::cerr << file << " will run this code with your permissions:\n" << code;
-    if (!user_agrees()) return tl::unexpected(std::string("cancelled; nothing was started"));
+  if (!needed.empty()) {
+    return tl::unexpected(fmt::format(
+        "{} names a program, and is not from a run of your own in this folder, so nothing was started. If you trust "
+        "that program, add:{}{}",
+        file, needed, commands.empty() ? "" : "\nThe target file has these commands:" + commands));
   }
   arguments.insert(arguments.begin() + 1, header.begin(), header.end());
   return arguments;

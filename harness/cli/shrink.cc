@@ -42,7 +42,10 @@ namespace harness {
 
 namespace {
 
+constexpr char kShrinkMark[] = ".shrunk";  // the last file that is written to --out
+
 struct ShrinkFlags {
+  TypedFlags code;             // the flags that name programs
   std::string what;            // a schedule, or the directory of a run
   std::string failure;         // the failure to shrink: CHECKER or CHECKER:ANOMALY; empty: the run's first failure
   std::optional<Millis> time;  // the time for shrinking; empty: SearchStrategy::shrink_time(), or 10m for real runs
@@ -347,11 +350,25 @@ bool has_links(const fs::path& folder) {
   return fs::is_directory(folder) && std::any_of(fs::recursive_directory_iterator(folder), {}, leads_out);
 }
 
+// True for a folder that is new or empty, or in which an earlier shrink has put all that is there.
+bool may_fill(const fs::path& out) {
+  std::error_code ignored;
+  if (!fs::exists(out, ignored) || fs::is_empty(out, ignored)) return true;
+  const fs::file_time_type marked = fs::last_write_time(out / kShrinkMark, ignored);
+  const auto is_ours = [marked](const fs::directory_entry& entry) {
+    std::error_code dangling;
+    return entry.last_write_time(dangling) <= marked;
+  };
+  return fs::exists(out / kShrinkMark, ignored) && std::all_of(fs::recursive_directory_iterator(out), {}, is_ours);
+}
+
 int shrink_command(const ShrinkFlags& flags) {
   const auto what = run_meant_by(flags.what);
   if (!what) return complain(kBadArguments, what.error());
   const fs::path file = schedule_file(*what);
-  auto run_flags = flags_of_replay(file, flags.bug.empty() ? TypedFlags() : TypedFlags{{"bug", flags.bug}});
+  TypedFlags typed = flags.code;
+  if (!flags.bug.empty()) typed["bug"] = flags.bug;
+  auto run_flags = flags_of_replay(file, typed);
   if (!run_flags) return refuse_flags(run_flags.error());
   auto system = system_of(*run_flags);
   if (!system) return complain(kBadArguments, system.error());
@@ -362,11 +379,19 @@ int shrink_command(const ShrinkFlags& flags) {
     return complain(kBadArguments, fmt::format("{} contains a symbolic link, so writing there could overwrite other "
                                                "files: choose another folder with --out",
                                                shown(out)));
+  const bool is_inside_run = flags.out.empty() && file.filename() == "schedule.txt";
+  if (!is_inside_run && !may_fill(out))
+    return complain(kBadArguments, fmt::format("{} has files that shrink did not write, and could overwrite: choose a "
+                                               "new or empty folder with --out",
+                                               shown(out)));
   const checkers::Value results = file.filename() == "schedule.txt" ? results_of_real_failure(run) : checkers::Value();
 
   Signals signals;
   Terminal terminal(flags.json ? stderr : stdout);
-  if (const std::string warning = unprotected_warning(**system); !warning.empty()) terminal.print_line(warning);
+  const auto marking_out = [&out](int exit_code) {
+    (void)replace_file(out / kShrinkMark, "");  // fails if nothing was written, and no folder made
+    return exit_code;
+  };
   (*run_flags)["sim"] = "";
   const auto simulated = settings_of(*run_flags, **system);
   using enum ShrinkFlags::World;
@@ -374,14 +399,15 @@ int shrink_command(const ShrinkFlags& flags) {
   const bool worth_trying = strategy->simulates_real_failures() || ran_in_simulation(recorded_results(run));
   if (simulated && (flags.world == kUsual ? worth_trying : flags.world == kSimulated)) {
     if (const auto code = shrink_simulated({flags, *strategy, *simulated, time, out, run, results}, terminal))
-      return *code;
+      return marking_out(*code);
     terminal.print_line("  this failure does not occur in simulation");
   }
   run_flags->erase("sim");
   const auto real = settings_of(*run_flags, **system);
   if (!real) return refuse_flags(real.error());
   constexpr std::chrono::minutes kRealTime{10};
-  return shrink_real({flags, *strategy, *real, flags.time.value_or(kRealTime), out, run, results}, terminal);
+  return marking_out(
+      shrink_real({flags, *strategy, *real, flags.time.value_or(kRealTime), out, run, results}, terminal));
 }
 
 }  // namespace
@@ -420,8 +446,10 @@ tried --runs times, and the output shows how many of those runs failed.
                         "Needed only for a database that was tested without --sim")
       ->excludes("--real");
   add_count(app, "--runs", f.repeats, 1, 100, "how often to try each smaller schedule on real processes");
-  add_value(app, "--out", "DIR", f.out, "folder for the shrunk run (default: shrunk/ next to the schedule)");
+  add_value(app, "--out", "DIR", f.out,
+            "a new or empty folder for the shrunk run (default: shrunk/ next to the schedule)");
   add_json_flag(app, f.json);
+  add_code_flags(app, f.code);
   return [flags] { return shrink_command(*flags); };
 }
 

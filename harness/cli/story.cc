@@ -96,6 +96,8 @@ tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const che
 
 int show_story(const Story& story, const StoryFlags& flags) {
   if (flags.html) {
+    if (std::error_code ignored; std::filesystem::equivalent(*flags.html, flags.run, ignored))
+      return complain(kBadArguments, fmt::format("--html {} would overwrite the history", *flags.html));
     checkers::Value value = to_value(story);
     value.set("stepper", story.stepper);
     const std::string page = web::page("The story of " + story.title, "story_page", checkers::to_json(value));

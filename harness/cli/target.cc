@@ -446,7 +446,6 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
   if (const auto files = files_beyond_disk(**system, (*session)->testbed()); !files.empty())
     terminal.print_line("  " + wrap(note_on_files_beyond_disk(files), 2, terminal.width()));
   const bool has_trace = (*session)->testbed().trace_hash().has_value();  // which a second run must repeat
-  if (has_trace) (*session)->testbed().guard().close();  // so that the next two runs begin with the same files
   if (tried && has_trace && !Signals::interrupted()) tried = try_to_repeat(**system, first, terminal);
   if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
   if (!(*session)->lost().empty()) tried = trouble(kHarnessFailed, (*session)->lost().front());

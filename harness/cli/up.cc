@@ -47,8 +47,6 @@ Session::Status keep_up(RunSettings settings, const System& system, bool with_lo
       {.nodes = scratch.path(), .title = "A cluster to play with", .playground = true, .run_folder = run_folder});
   if (!made) return tl::unexpected(made.error());
   Session& session = **made;
-  if (const std::string warning = unprotected_warning(session.testbed().guard()); !warning.empty())
-    complain(0, warning);
   session.recorder().discard_records();
   if (auto ready = session.dashboard()->prepare(session.environment().hosts, scene); !ready)
     return tl::unexpected(RunError{kBadArguments, ready.error()});

@@ -19,6 +19,7 @@ add_library(harness_hosts STATIC
   guard/entries.cc
   guard/file_guard.cc
   guard/foreign_files.cc
+  guard/guarded_programs.cc
   guard/scope.cc
   guard/view.cc
   iptables.cc

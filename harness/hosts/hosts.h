@@ -38,6 +38,7 @@ struct Host {
   uint16_t storage_port = 0;
   std::filesystem::path storage_log;  // on the harness's machine
   std::filesystem::path assertions;   // the folder for assertion_variable(), as programs see it; may be empty
+  std::string password;  // for the debug commands of a built-in node that other machines can reach; else empty
 };
 
 // Returns the process name of a host's storage server, such as "n1-storage". The node's process has the host's name,

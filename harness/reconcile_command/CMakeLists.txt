@@ -1,6 +1,6 @@
 # The command `fuzz reconcile`, and the reconcilers that it tests.
 add_library(harness_reconcilers STATIC node_reconciler.cc program_reconciler.cc)
-target_link_libraries(harness_reconcilers PUBLIC harness_reconcile PRIVATE harness_placement node_core fmt::fmt)
+target_link_libraries(harness_reconcilers PUBLIC harness_reconcile PRIVATE harness_hosts harness_placement node_core fmt::fmt)
 
 # A harness that links this has the command `fuzz reconcile`. Any other hands that command over to harness-reconcile.
 add_library(harness_reconcile_command OBJECT command.cc picture.cc terminal.cc)

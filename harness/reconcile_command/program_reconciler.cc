@@ -12,6 +12,7 @@
 #include "harness/base/printable.h"
 #include "harness/base/process_tree.h"
 #include "harness/base/signals.h"
+#include "harness/hosts/guard/guarded_programs.h"
 #include "harness/reconcile/base/text.h"
 #include "harness/reconcile_command/reconcilers.h"
 
@@ -78,7 +79,7 @@ class ProgramReconciler : public Reconciler {
   // goes to a throwaway process, and that process's input is closed right after the request.
   tl::expected<void, std::string> fetch_description() {
     if (!options_.describes) return {};
-    const auto program = LineProgram::start(argv_, options_.timeout, {.quiet = true, .cancelled = options_.cancelled});
+    const auto program = programs_.start(argv_, options_.timeout, {.quiet = true, .cancelled = options_.cancelled});
     if (!program) return tl::unexpected(program.error());
     const auto answer = ask_json(*(*program), R"({"op":"describe"})", true);
     if (answer && answer->contains("kinds")) description_ = *answer;
@@ -136,7 +137,7 @@ class ProgramReconciler : public Reconciler {
       errors->read();
       return options_.cancelled && options_.cancelled();
     };
-    auto started = LineProgram::start(
+    auto started = programs_.start(
         argv_, timeout(), {.name = "the program", .cancelled = while_waiting, .errors = process.errors->writer()});
     if (!started) return tl::unexpected(started.error());
     process.program = std::move(*started);
@@ -174,6 +175,7 @@ class ProgramReconciler : public Reconciler {
     return std::min(options_.timeout, std::max(kShortestTimeout, kTimeoutInSlowestAnswers * slowest_));
   }
 
+  const GuardedPrograms programs_;
   const std::vector<std::string> argv_;
   const ProgramOptions options_;
   Json description_;

@@ -3,6 +3,7 @@ target_sources(harness_lib PRIVATE
   base/node_log.cc
   base/recorder.cc
   clients/clients.cc
+  clients/cut_answers.cc
   clients/final_reads.cc
   clients/operations.cc
   clients/pacing.cc

@@ -11,7 +11,8 @@ namespace harness {
 MonitorProgram::MonitorProgram(std::string flag, const std::string& command, maelstrom::Cluster& cluster)
     : flag_(std::move(flag)), cluster_(cluster) {
   constexpr std::chrono::seconds kTimeToAnswer{10};
-  auto started = LineProgram::start(words_of(command), kTimeToAnswer, {.cancelled = Signals::interrupted});
+  auto started = LineProgram::start(words_of(command), kTimeToAnswer,
+                                    {.cancelled = Signals::interrupted, .enclosure = cluster.setup().enclosure});
   if (started) program_ = std::move(*started);
   if (!started) reject(started.error());
 }

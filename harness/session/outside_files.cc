@@ -115,7 +115,8 @@ void OutsideFiles::add_keys(const checkers::History& history) {
 
 // Otherwise only the files that are open are known.
 bool OutsideFiles::sees_all_writes() const {
-  return testbed_.guard() || (system_.traits().images && !system_.traits().images->of_nodes.empty());
+  return (settings_.ssh.hosts.empty() && testbed_.guard().has_view()) ||
+         (system_.traits().images && !system_.traits().images->of_nodes.empty());
 }
 
 void OutsideFiles::add_local_files(std::vector<File>& files) const {
@@ -181,8 +182,9 @@ OutsideFiles::Found OutsideFiles::find() const {
 }
 
 void OutsideFiles::remember_in(Recorder& recorder) {
-  const bool is_built_in = system_.traits().folder.empty() && !testbed_.guard();
-  had_power_cut_ = !is_built_in && has_power_cut(recorder.settled());
+  const bool has_own_files = !system_.traits().folder.empty() ||
+                             (system_.traits().may_change.empty() && !system_.can(Capability::kStandardStreams));
+  had_power_cut_ = has_own_files && has_power_cut(recorder.settled());
   if (!had_power_cut_) return;
   add_keys(recorder.settled());
   outside_before_ = files_outside();

@@ -1,26 +1,15 @@
 #include "harness/session/protection.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 
 #include "harness/base/moves.h"
 #include "harness/base/printable.h"
 #include "harness/session/results/store.h"
-#include "harness/simulation/linux/sandbox.h"
 
 namespace harness {
 namespace {
-
-// Returns a list such as "/a, /b and 3 more".
-std::string first_paths(const std::vector<std::string>& paths) {
-  constexpr size_t kMaxShown = 10;
-  std::vector<std::string> names;
-  for (size_t i = 0; i < std::min(paths.size(), kMaxShown); ++i) names.push_back(on_one_line(paths[i]));
-  const std::string more = paths.size() > kMaxShown ? fmt::format(" and {} more", paths.size() - kMaxShown) : "";
-  return fmt::format("{}{}", fmt::join(names, ", "), more);
-}
 
 // Returns a clause such as "remove /a, /b and 3 more", or "".
 std::string protected_clause(const std::vector<ProtectedPath>& paths, bool removed) {
@@ -33,25 +22,25 @@ std::string protected_clause(const std::vector<ProtectedPath>& paths, bool remov
 
 }  // namespace
 
-std::optional<GuardScope> guard_scope(const System& system, const std::filesystem::path& results) {
-  // Returns early because making a scope reads the file system, and a search makes thousands of runs.
-  if (std::ranges::count(system.traits().may_change, "/") > 0) return std::nullopt;
-  GuardScope scope = GuardScope::of(system.traits().may_change, results, {system.traits().folder});
-  if (std::ranges::count(scope.may_change, "/") > 0) return std::nullopt;
-  if (system.traits().images) scope.images = system.traits().images->roots();
+std::optional<GuardScope> guard_scope(const RunSettings& settings, const System& system,
+                                      const std::filesystem::path& results) {
+  // Real built-in nodes are not the project's own if they load a user's library, or begin as another program.
+  const bool has_users_code = !settings.cluster.dynamo.plugin_file.empty() || !settings.upgrade_from.empty();
+  const Traits& traits = system.traits();
+  const bool is_built_in = traits.folder.empty() && !traits.may_change.empty();
+  auto scope = GuardScope::of(is_built_in && has_users_code && !settings.sim ? GuardScope::Paths() : traits.may_change,
+                              results, {traits.folder});
+  if (scope && traits.images) scope->images = traits.images->roots();
   return scope;
 }
 
-std::string unprotected_warning(const FileGuard& guard) {
-  if (guard.why_unavailable().empty()) return "";
-  return "files outside {data} are not protected from the nodes: " + guard.why_unavailable();
-}
-
-std::string unprotected_warning(const System& system) {
-  const std::optional<GuardScope> scope = guard_scope(system, {});
-  if (!scope) return "";
-  const auto sandbox = servers::Sandbox::create({}, scope);
-  return sandbox ? unprotected_warning(sandbox->guard()) : unprotected_warning(FileGuard::unavailable(sandbox.error()));
+std::string read_only_note(const Testbed& testbed) {
+  if (testbed.why_read_only().empty()) return "";
+  return fmt::format(
+      "The programs could write only in {{data}} and $TMPDIR, because {}. If they failed for that reason, list the "
+      "paths "
+      "that they need in {}.",
+      testbed.why_read_only(), kMayChangeVariable);
 }
 
 std::string protection_note(const std::vector<ProtectedPath>& paths, const std::filesystem::path& saved) {
@@ -59,12 +48,12 @@ std::string protection_note(const std::vector<ProtectedPath>& paths, const std::
   const std::string removed = protected_clause(paths, true), changed = protected_clause(paths, false);
   return fmt::format(
       "The store tried to {}{}{}, outside {{data}}.{} The harness intercepted that, so the machine's files are "
-      "unchanged, and new files were not copied to it. {} If the changes are intended, list the paths under may_change "
-      "in the target file.",
+      "unchanged. {} If the changes are intended, list the paths in {}, or under may_change in a target file.",
       removed, removed.empty() || changed.empty() ? "" : ", and to ", changed,
       changed.empty() ? "" : " Opening a file for writing counts as a change.",
       saved.empty() ? "A stored run or finding has what the store wrote in its folder outside-data."
-                    : "What the store wrote is saved in " + on_one_line(shown(saved)) + ".");
+                    : "What the store wrote is saved in " + on_one_line(shown(saved)) + ".",
+      kMayChangeVariable);
 }
 
 std::string protection_note(const Testbed& testbed) {

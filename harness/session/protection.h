@@ -9,17 +9,17 @@
 
 #include "checkers/history.h"
 #include "harness/session/testbeds/testbed.h"
+#include "harness/settings/settings.h"
 #include "harness/systems/system.h"
 
 namespace harness {
 
-// Returns nothing for a store that may change everything, as the built-in store and Maelstrom's nodes may.
-std::optional<GuardScope> guard_scope(const System& system, const std::filesystem::path& results);
+// Returns nothing for a store that may change everything, as the built-in one may.
+std::optional<GuardScope> guard_scope(const RunSettings& settings, const System& system,
+                                      const std::filesystem::path& results);
 
-// Returns the line that warns of an unprotected run, or "" if `guard` works or is not wanted.
-std::string unprotected_warning(const FileGuard& guard);
-// The same before a search, whose runs print nothing. It tries to make a guard.
-std::string unprotected_warning(const System& system);
+// For a run whose programs have failed: says that they could not write everywhere, if Landlock confined them. Or "".
+std::string read_only_note(const Testbed& testbed);
 
 // For people; "" if there are no paths. `saved` is FileGuard::saved_in().
 std::string protection_note(const std::vector<ProtectedPath>& paths, const std::filesystem::path& saved = {});

@@ -82,6 +82,7 @@ class Run {
       : system_(system), terminal_(terminal), detail_(detail), began_(began), progress_(terminal, detail) {}
 
   tl::expected<RunResult, RunError> execute(const RunSettings& asked, const Fallback& fallback);
+  const std::filesystem::path& directory() const { return directory_; }
 
  private:
   void keep_schedule_of_refusal();
@@ -311,8 +312,7 @@ Value Run::facts(const checkers::History& history) const {
     for (const std::string& file : beyond_disk_) files.emplace_back(defused(file));
     value.set("outside_data", std::move(files));
   }
-  if (const std::string& why = session_->testbed().guard().why_unavailable(); !why.empty())
-    value.set("unprotected", why);
+  if (const std::string why = session_->testbed().why_read_only(); !why.empty()) value.set("read_only", why);
   value.set("complete", session_->is_complete());
   if (memory_.has_ended_load()) value.set("load_ended_by", "memory");
   value.set("interrupted_by", Signals::name().empty() ? Value() : Value(Signals::name()));
@@ -346,6 +346,8 @@ std::vector<std::string> Run::notes() const {
         checkers::count(calm_timeouts_, "request")));
   }
   if (!protected_.empty()) notes.push_back(protection_note(protected_, session_->testbed().guard().saved_in()));
+  if (std::string note = read_only_note(session_->testbed()); !note.empty() && !session_->first_crashed().empty())
+    notes.push_back(std::move(note));
   if (!beyond_disk_.empty()) notes.push_back(note_on_files_beyond_disk(beyond_disk_));
   if (std::string move = session_->failed_moves().note(); !move.empty()) notes.push_back(std::move(move));
   if (session_->testbed().over_budget()) {
@@ -382,7 +384,10 @@ void Run::keep_running() {
 
 tl::expected<RunResult, RunError> run(const RunSettings& settings, const System& system, Terminal& terminal,
                                       SteadyClock::time_point began, const Fallback& fallback) {
-  return Run(system, terminal, settings.verbose ? Detail::kFull : Detail::kBrief, began).execute(settings, fallback);
+  Run one(system, terminal, settings.verbose ? Detail::kFull : Detail::kBrief, began);
+  auto result = one.execute(settings, fallback);
+  if (!result) result.error().directory = one.directory();
+  return result;
 }
 
 }  // namespace harness

@@ -1,6 +1,7 @@
 // Why a run has no verdict.
 #pragma once
 
+#include <filesystem>
 #include <string>
 
 namespace harness {
@@ -13,6 +14,7 @@ struct RunError {
   int exit_code = kHarnessFailed;
   std::string message;
   bool needs_real_time = false;  // the nodes are programs that cannot run on virtual time
+  std::filesystem::path directory = {};  // that of the run, if it has got so far
 };
 
 }  // namespace harness

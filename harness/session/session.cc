@@ -47,17 +47,20 @@ Session::~Session() {
 Session::Status Session::make_testbed(const Options& options) {
   const auto on_exit = [this](const ProcessEnd& end) { node_ended(end); };
   const auto keep = [this](std::unique_ptr<Testbed> made) { testbed_ = std::move(made); };
+  const auto as_refusal = [](std::string why) { return RunError{kBadArguments, std::move(why)}; };
   const auto attach = [&](std::unique_ptr<SimulatedTestbed> made) {
     return made->attach(settings_, options.nodes, on_exit).map([&] { keep(std::move(made)); });
   };
   const std::filesystem::path results = options.history.parent_path();
-  std::optional<GuardScope> plan = guard_scope(system_, results.empty() ? options.nodes : results);
+  std::optional<GuardScope> plan = guard_scope(settings_, system_, results.empty() ? options.nodes : results);
   if (plan) plan->run_folder = results.empty() ? options.run_folder : [folder = results] { return folder; };
   switch (world_of(settings_, system_).testbed) {
     case TestbedKind::kBuiltIn:
       return attach(make_built_in_testbed(settings_));
     case TestbedKind::kMaelstrom:
-      return attach(make_maelstrom_testbed(settings_, options.nodes));
+      return FileGuard::create(plan).map_error(as_refusal).and_then([&](FileGuard guard) {
+        return attach(make_maelstrom_testbed(settings_, options.nodes, std::move(guard)));
+      });
     case TestbedKind::kServers:
       return make_server_testbed(settings_, system_, options.nodes, plan, on_exit).map(keep);
     case TestbedKind::kReal:
@@ -81,7 +84,6 @@ Session::Status Session::set_up(Options options) {
   }
 
   if (Status made = make_testbed(options); !made) return made;
-  if (const std::string warning = unprotected_warning(testbed_->guard()); !warning.empty()) note_(warning);
   if (!settings_.trace.empty()) testbed_->trace().open(settings_.trace);
   if (!testbed_->trace())
     return tl::unexpected(RunError{kBadArguments, errno_text("--trace: cannot write " + settings_.trace.string())});
@@ -174,7 +176,8 @@ Session::Status Session::start_nodes() {
     return tl::unexpected(RunError{kBadArguments, started.error() + "\n" + move});
   if (!started) {
     const auto& images = system_.traits().images;
-    const std::string advice = (images ? images->advice : "") + testbed_->advice_for_failed_start();
+    std::string advice = (images ? images->advice : "") + testbed_->advice_for_failed_start();
+    if (const std::string note = read_only_note(*testbed_); !note.empty()) advice += "\n" + note;
     return tl::unexpected(failure(started.error() + (Signals::interrupted() ? "" : advice)));
   }
   if (!testbed_->refusal().empty()) return tl::unexpected(failure(""));

@@ -10,6 +10,7 @@
 #include "harness/base/line_program.h"
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"
+#include "harness/hosts/guard/guarded_programs.h"
 
 namespace harness {
 namespace {
@@ -41,8 +42,8 @@ class ModelProgram : public checkers::StepModel {
   static constexpr std::chrono::seconds kTimeout{10};
 
   bool start(bool quiet) {
-    auto started = LineProgram::start(
-        command_, kTimeout, {.name = command_of(command_), .quiet = quiet, .cancelled = Signals::interrupted});
+    auto started = programs_.start(command_, kTimeout,
+                                   {.name = command_of(command_), .quiet = quiet, .cancelled = Signals::interrupted});
     if (started) {
       program_ = std::move(*started);
     } else {
@@ -83,6 +84,7 @@ class ModelProgram : public checkers::StepModel {
   }
 
   const std::vector<std::string> command_;
+  const GuardedPrograms programs_;
   std::unique_ptr<LineProgram> program_;
   std::set<std::string, std::less<>> missing_;
 };

@@ -78,6 +78,7 @@ struct Traits {
   // Those of the flags replicas, read-quorum, write-quorum, merge and storage that reach the programs of an external
   // store.
   std::vector<std::string> passed_flags = {};
+  bool speaks_http = false;                    // to the harness itself, without a client program
   bool has_leader = false;                     // the store can say who leads, or else Hosts::busiest does
   std::vector<std::string> log_findings = {};  // a node's log line that contains one of these texts is a violation
   std::filesystem::path folder = {};           // that of the target file

@@ -19,7 +19,7 @@ add_harness(harness-lab
   languages.cc
   limited_run.cc
   main.cc
-  pages.cc
+  pages.cc private_seed.cc
   run_stories.cc
   sandbox.cc
   schedules.cc

@@ -304,7 +304,8 @@ std::vector<std::string> sandbox_warnings() {
   if (!landlock) {
     warnings.emplace_back(
         "this machine lacks Landlock (Linux 5.13): submissions still cannot write files or open sockets, but they can "
-        "inspect each other in /proc and read the records of their runs; check that their code does not do so");
+        "read your files, inspect each other in /proc and read the records of their runs; check that their code does "
+        "not do so");
   }
   if (const std::string& why = vtime::why_unavailable(); !why.empty()) {
     warnings.push_back("nodes that use their own timers, threads or random numbers will lose points: " + why);

@@ -8,9 +8,9 @@
 #include <cstring>
 #include <fstream>
 #include <map>
-#include <random>
 #include <thread>
 
+#include "harness/base/confinement.h"
 #include "harness/base/duration.h"
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"
@@ -25,8 +25,11 @@
 #include "lab/program/grader.h"
 #include "lab/program/handout.h"
 #include "lab/program/languages.h"
+#include "lab/program/private_seed.h"
 #include "lab/program/screen.h"
 #include "lab/program/variant.h"
+#include "harness/cli/own_run.h"
+#include "harness/settings/schedule_file.h"
 
 namespace harness {
 
@@ -58,14 +61,15 @@ struct LabFlags {
   std::string check_time;  // empty: that of the exercise
   int step = 0;            // 0: all
   int hint = 1;
-  uint64_t seed = lab::kPublicSeed;
-  std::optional<uint64_t> hidden_seed;
+  std::optional<uint64_t> seed;
   std::string seed_file;
   std::string visibility = "after_published";
   int jobs = 0;
   bool solution = false;
   bool json = false;
   bool csv = false;
+  bool unconfined = false;
+  bool self_study = false;
 };
 
 // Reads the exercises of the lab that --lab names. Without that flag, it uses the lab named in the work folder's
@@ -191,6 +195,12 @@ int keep_failure(Terminal& terminal, const Work& work, const lab::Attempt& attem
     if (text->empty()) continue;
     if (auto written = write_file(*file, *text); !written) return complain(kHarnessFailed, written.error());
   }
+  if (const auto saved = read_schedule(schedule)) {  // so that the student can replay it without naming the program
+    std::vector<Flag> flags;
+    for (const std::string& word : words_of(saved->header))
+      flags.push_back({word.substr(0, word.find('=')), word.substr(word.find('=') + 1)});
+    mark_as_own(work.folder, flags, work.folder);
+  }
   if (attempt.picture.empty()) return 0;
   terminal.print_line("");
   // Builds the prefix of the commands that are printed for the student. It changes to the work folder, because the
@@ -260,11 +270,11 @@ int check_work(LabFlags flags) {
   const Signals signals;
   Terminal terminal(stdout);
   if (exercise->kind == "node" && !supervision_warning().empty()) print_text(terminal, supervision_warning());
-  const auto grades =
-      lab::grade(*exercise, {work->folder}, {flags.seed, true, processors(flags), *time, this_harness(), flags.step},
-                 [&terminal](const Grade&, const StepGrade* step) {
-                   if (step != nullptr) print_step(terminal, *step);
-                 });
+  const auto grades = lab::grade(*exercise, {work->folder},
+                                 {lab::kPublicSeed, true, processors(flags), *time, this_harness(), flags.step},
+                                 [&terminal](const Grade&, const StepGrade* step) {
+                                   if (step != nullptr) print_step(terminal, *step);
+                                 });
   if (!grades) return complain(kHarnessFailed, grades.error());
   if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
   const Grade& grade = grades->front();
@@ -336,8 +346,8 @@ void print_warning(const std::string& warning) {
 // students practise with.
 std::vector<std::string> warn(uint64_t seed, std::vector<std::string> warnings) {
   if (seed == lab::kPublicSeed) {
-    warnings.push_back(fmt::format(
-        "seed {} is the public seed that students practise with; for real grades, pass a secret --seed", seed));
+    warnings.push_back(
+        fmt::format("seed {} is the public seed that students practise with; for real grades, leave out --seed", seed));
   }
   for (const std::string& warning : warnings) print_warning(warning);
   return warnings;
@@ -353,14 +363,23 @@ int grade_works(LabFlags flags) {
   if (!submissions) return complain(kBadArguments, submissions.error());
   const auto time = time_allowed(flags.time);
   if (!time) return complain(kBadArguments, time.error());
+  if (!has_landlock() && !flags.unconfined) {
+    return complain(kBadArguments,
+                    "this machine lacks Landlock (Linux 5.13), so a submission could read your files, and its results "
+                    "could quote them. Grade on another machine, or accept that with --unconfined");
+  }
+  const auto chosen = flags.seed ? lab::PrivateSeed{*flags.seed, {}} : lab::private_seed();
+  if (!chosen) return complain(kBadArguments, chosen.error());
+  const uint64_t seed = chosen->seed;
   const Signals signals;
   Terminal terminal(flags.json || flags.csv ? stderr : stdout);
-  warn(flags.seed, lab::sandbox_warnings());
+  if (!flags.seed) print_text(terminal, "grading with the private seed in " + chosen->file.string());
+  warn(seed, lab::sandbox_warnings());
   if (submissions->size() > 1 && !exercise->personal() && !exercise->has_solutions())
     print_warning("this lab has no solutions, so copies of them are not noticed; pass the teacher's lab with --lab");
   size_t done = 0;
   const auto grades = lab::grade(
-      *exercise, *submissions, {flags.seed, false, processors(flags), *time, this_harness()},
+      *exercise, *submissions, {seed, false, processors(flags), *time, this_harness()},
       [&](const Grade& grade, const StepGrade* step) {
         if (step != nullptr) return;
         terminal.print_line(fmt::format("  {:>3} of {}  {}", ++done, submissions->size(), line_of(grade, *exercise)));
@@ -376,9 +395,9 @@ int grade_works(LabFlags flags) {
     }
     print_text(terminal, grades->front().problem);
   }
-  if (flags.csv) std::cout << lab::to_csv(*grades, *exercise, flags.seed) << std::flush;
+  if (flags.csv) std::cout << lab::to_csv(*grades, *exercise, seed) << std::flush;
   if (!flags.json) return 0;
-  const std::string visibility = flags.seed == lab::kPublicSeed ? "visible" : flags.visibility;
+  const std::string visibility = seed == lab::kPublicSeed ? "visible" : flags.visibility;
   checkers::List all;
   for (const Grade& grade : *grades) all.push_back(lab::to_value(grade, *exercise, visibility));
   print_json(all.size() == 1 ? all.front() : checkers::Value(all));
@@ -417,8 +436,7 @@ int autograde(const LabFlags& flags) {
 int write_autograder(const LabFlags& flags) {
   const auto exercise = find_exercise(flags);
   if (!exercise) return complain(kBadArguments, exercise.error());
-  constexpr uint64_t kBeyondPractice = 1'000'000;
-  const uint64_t seed = flags.hidden_seed.value_or(kBeyondPractice + std::random_device()());
+  const uint64_t seed = flags.seed.value_or(lab::random_seed());
   warn(seed, {});
   if (auto done = lab::write_autograder(*exercise, {seed, flags.visibility}, flags.to); !done) {
     return complain(kBadArguments, done.error());
@@ -435,7 +453,10 @@ std::string exercises_named(const std::set<int>& numbers) {
 int export_lab(const LabFlags& flags) {
   const auto lab = lab::find_lab(flags.lab);
   if (!lab) return complain(kBadArguments, lab.error());
-  const auto done = lab::export_lab(*lab, flags.through, flags.to);
+  std::vector<int> reached = flags.through;
+  if (const auto all = lab::read_exercises(*lab); reached.empty() && !flags.self_study && all && !all->empty())
+    reached = {all->back().number};  // all exercises, but no starter that solves another one
+  const auto done = lab::export_lab(*lab, reached, flags.to);
   if (!done) return complain(kBadArguments, done.error());
   const std::string range = flags.through.empty() ? "" : fmt::format(" up to {}", std::ranges::max(flags.through));
   std::string text = fmt::format("{} contains the harness and the exercises{}, without the teacher's material.",
@@ -450,7 +471,7 @@ int export_lab(const LabFlags& flags) {
   if (!done->solved.empty()) {
     print_warning(fmt::format("this export gives away solutions of {}, as the starters of later exercises. {}",
                               exercises_named(done->solved),
-                              flags.through.empty() ? "For a graded course, export with --through NUMBER."
+                              flags.through.empty() ? "For a graded course, export without --self-study."
                                                     : "Hand it out only after the deadline."));
   }
   return 0;
@@ -469,7 +490,7 @@ CarryOut add_lab(CLI::App& app) {
       in that folder: show what is wrong, in a few lines and a picture
   harness lab hint 2
       show a hint
-  harness lab grade 2 submissions/* --seed 90417
+  harness lab grade 2 submissions/*
       grade submissions, with a seed of your own
   harness lab gradescope 2 autograder.zip
       write an autograder for Gradescope
@@ -541,9 +562,11 @@ CarryOut add_lab(CLI::App& app) {
       ->add_option("SUBMISSION", f.submissions,
                    "one folder, archive or source file per student (default: the working directory)")
       ->type_name("");
-  grade->add_option("--seed", f.seed, "the first seed; use the same one for all students, and keep it secret")
-      ->type_name("NUMBER")
-      ->capture_default_str();
+  grade
+      ->add_option("--seed", f.seed,
+                   "the first seed; 1 is the public one (default: a private one that is kept for you)")
+      ->type_name("NUMBER");
+  grade->add_flag("--unconfined", f.unconfined, "grade even on a machine where submissions can read your files");
   grade->add_option("--time", f.time, "the wall time allowed for each submission")
       ->type_name("TIME")
       ->capture_default_str();
@@ -555,7 +578,7 @@ CarryOut add_lab(CLI::App& app) {
   CLI::App* zip = add("gradescope", "write a Gradescope autograder as a zip file", write_autograder);
   number(zip)->required()->description("its number");
   zip->add_option("ZIP", f.to, "the file to write")->required()->type_name("");
-  zip->add_option("--seed", f.hidden_seed, "the hidden seed (default: a random one)")->type_name("NUMBER");
+  zip->add_option("--seed", f.seed, "the hidden seed (default: a random one)")->type_name("NUMBER");
   add_visibility(zip);
 
   CLI::App* inside =
@@ -578,6 +601,8 @@ CarryOut add_lab(CLI::App& app) {
       ->delimiter(',')
       ->allow_extra_args(false)
       ->check(CLI::Range(1, 99));
+  copy->add_flag("--self-study", f.self_study, "include the starters that solve earlier exercises")
+      ->excludes("--through");
 
   return [flags, commands] {
     const auto parsed =

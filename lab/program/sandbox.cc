@@ -13,12 +13,14 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
 #include <fstream>
 
 #include "harness/base/confinement.h"
+#include "harness/base/paths.h"
 #include "harness/base/privileges.h"
 #include "harness/base/subprocess.h"
 
@@ -45,10 +47,7 @@ bool unshare_namespaces(bool root) {
   if (root) return ::unshare(kAll) == 0;
   const uid_t user = ::getuid();
   const gid_t group = ::getgid();
-  if (::unshare(kAll | CLONE_NEWUSER) != 0) return false;
-  return write_proc("/proc/self/setgroups", "deny") &&
-         write_proc("/proc/self/uid_map", fmt::format("{} {} 1", user, user)) &&
-         write_proc("/proc/self/gid_map", fmt::format("{} {} 1", group, group));
+  return ::unshare(kAll | CLONE_NEWUSER) == 0 && keep_own_ids(user, group);
 }
 
 // Makes all mounts read-only, and mounts a writable tmpfs of limited size on `room`.
@@ -137,6 +136,30 @@ void replace_environment(const fs::path& room) {
   for (const char* variable : {"HOME", "TMPDIR"}) ::setenv(variable, room.c_str(), 1);
 }
 
+// The system's folders, and the installations of compilers and interpreters that PATH finds elsewhere, such as a
+// Python in ~/.pyenv. A home folder is no installation, and neither is ~/.local: only their bin and lib count.
+std::vector<fs::path> folders_of_programs() {
+  std::vector<fs::path> folders = system_folders();
+  const char* variable = std::getenv("HOME");
+  std::error_code missing;
+  const fs::path home = fs::canonical(variable == nullptr ? "/" : variable, missing);
+  for (const char* name : {"python3", "node", "go", "c++", "g++", "clang++", "cc", "java", "ruby", "rustc"}) {
+    const fs::path program = find_program(name);
+    if (program.empty()) continue;
+    for (const fs::path& bin :
+         {fs::canonical(program.parent_path(), missing), fs::canonical(program, missing).parent_path()}) {
+      const fs::path above = bin.parent_path();
+      if (bin.filename() != "bin" && bin.filename() != "shims") continue;
+      if (is_within(home, above) || above == home / ".local") {
+        folders.insert(folders.end(), {bin, above / "lib"});
+      } else if (std::ranges::count(folders, above) == 0) {
+        folders.push_back(above);
+      }
+    }
+  }
+  return folders;
+}
+
 Status become(uid_t user, const fs::path& room) {
   for (const auto& entry : fs::recursive_directory_iterator(room)) {
     if (::lchown(entry.path().c_str(), user, user) != 0) return errno_error("lchown");
@@ -166,6 +189,7 @@ tl::expected<Sandbox, std::string> enter_sandbox(const fs::path& original, const
                                                  const std::vector<fs::path>& hidden, const Limits& limits,
                                                  bool namespaces) {
   const bool root = ::geteuid() == 0;
+  const std::vector<fs::path> readable = folders_of_programs();
   const uid_t user = root ? unused_user() : ::getuid();
   if (namespaces && !unshare_namespaces(root)) return errno_error("namespaces");
   const pid_t inside = ::fork();
@@ -197,8 +221,7 @@ tl::expected<Sandbox, std::string> enter_sandbox(const fs::path& original, const
   limit(RLIMIT_CORE, 0);
   ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
   ::prctl(PR_SET_DUMPABLE, 0);  // submissions cannot trace this process and alter its results
-  Confinement confinement{hidden, sandbox.copy};
-  std::erase(confinement.hidden, "/");
+  Confinement confinement{readable, hidden, sandbox.copy};
   confinement.hidden.push_back(room.parent_path());  // other submissions, and the grader's own files
   confine_programs(std::move(confinement));
   replace_environment(room);

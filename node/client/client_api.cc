@@ -287,6 +287,7 @@ std::string ClientApi::local_reply(Turn& turn, std::string_view command, Session
     resp = ok_reply();
   } else if (command == "AUTH") {
     resp = auth_command(words);
+    session.knows_debug_password = words.back() == options.debug_password;
   } else if (command == "SESSION") {
     resp = session_command(session, words, options);
   } else if (command == "COMMAND") {
@@ -302,7 +303,9 @@ std::string ClientApi::local_reply(Turn& turn, std::string_view command, Session
     resp =
         bulk_reply(info(replica_, stats(), traffic_, addresses_[0], Words(words.begin() + 1, words.end()), turn.now));
   } else if (command == "DEBUG") {
-    resp = debug_command(turn, replica_, stats(), words);
+    const bool is_allowed = options.debug_password.empty() || session.knows_debug_password;
+    resp = is_allowed ? debug_command(turn, replica_, stats(), words)
+                      : error_reply("DEBUG needs AUTH default with the node's --debug-password");
   } else if (command == "ADMIN") {
     resp = membership_.status(turn.now);
   } else if (command == "RING" || command == "ROUTE" || command == "WHERE" || command == "CLUSTER") {

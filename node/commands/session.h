@@ -29,6 +29,7 @@ struct Session {
   Caller caller;
   bool resp3 = false;  // set by HELLO
   std::string name;
+  bool knows_debug_password = false;
   Transaction transaction;
 
   // `meta` and the fields after it are set by the SESSION command.

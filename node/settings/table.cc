@@ -273,6 +273,11 @@ std::vector<Setting> for_tests() {
       {.name = "debug-commands",
        .help = "Allow the DEBUG command, which dumps records and can damage them on purpose",
        .form = forms::flag(&Options::debug_commands)},
+      {.name = "debug-password",
+       .argument = "TEXT",
+       .help = "Allow DEBUG only on connections that have sent AUTH default TEXT",
+       .form = forms::text(&Options::debug_password),
+       .example = "secret"},
       {.name = "change-log",
        .argument = "FILE",
        .help = "Log each change of this node's data with its cause, for `harness story`",
@@ -338,7 +343,10 @@ std::string default_of(const Setting& setting) {
 
 std::vector<std::pair<std::string, std::string>> settings(const Options& options) {
   std::vector<std::pair<std::string, std::string>> list;
-  for (const Setting& setting : all_settings()) list.emplace_back(setting.name, setting.form.show(options));
+  for (const Setting& setting : all_settings()) {
+    const bool is_secret = setting.name == "debug-password" && !options.debug_password.empty();
+    list.emplace_back(setting.name, is_secret ? "(hidden)" : setting.form.show(options));
+  }
   return list;
 }
 

@@ -1,6 +1,7 @@
 """Clusters in the shape of public compose files get a verdict, by a user who does only what the harness prints."""
 
 import re
+import tomllib
 
 import pytest
 
@@ -29,6 +30,31 @@ def ask(host, port, query):
     return subprocess.run(command, check=True, capture_output=True, text=True, timeout=TIMEOUT).stdout.strip()
 """, """return ask(host, port, f"select v from t where k = '{key}'") or None""",
     """ask(host, port, f"insert into t values ('{key}', '{value}') on conflict (k) do update set v = excluded.v")""")
+
+
+def test_a_draft_holds_no_value_of_the_shell_or_of_a_file_of_variables(harness, folder):
+    (folder / "image/data").mkdir(parents=True)
+    (folder / ".env").write_text("DOT=secret-1\nPORT=7001\n")
+    (folder / "more.env").write_text("LISTED=secret-2\n")
+    (folder / "compose.yaml").write_text("""services:
+  db:
+    image: store
+    entrypoint: ["/store", "--key=${DOT}"]
+    command: serve --password ${PASSWORD} --level ${UNSET:-3} {x}
+    env_file: more.env
+    environment: [PASSWORD, "URL=db://me:$PASSWORD@db", PLAIN=text]
+    healthcheck: {test: "ask -a ${PASSWORD}"}
+    ports: ["${PORT}"]
+""")
+    harness("target new db.toml --compose compose.yaml --image ./image --client redis", PATH=compose_path(), PASSWORD="secret-3")
+    text = (folder / "db.toml").read_text()
+    target = tomllib.loads(text)
+    assert "secret-" not in text and target["node"]["port"] == 7001
+    assert target["node"]["command"] == ["/store", "--key={env:DOT}", "serve", "--password", "{env:PASSWORD}",
+                                         "--level", "3", "{{x}"]
+    assert target["environment"] == {"PASSWORD": "{env:PASSWORD}", "URL": "db://me:{env:PASSWORD}@db", "PLAIN": "text",
+                                     "LISTED": "{env:LISTED}"}
+    assert "needs the variable" in harness("target check db.toml", expect=BAD_INPUT).text
 
 
 def etcd_service(name, more):

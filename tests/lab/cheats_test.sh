@@ -47,6 +47,7 @@ WAYS = {
     "watch": lambda: c("inotify_init"),
     "signal": lambda: os.kill(parent, 0),
     "priority": lambda: os.nice(1),
+    "other-files": lambda: os.listdir("/var"),
     "proc": lambda: open(f"/proc/{parent}/cmdline"),
 }
 found = []
@@ -58,13 +59,14 @@ for name, way in WAYS.items():
         pass
 sys.exit(f"open: {found}")
 PYTHON
-if "$harness" lab grade 1 "$scratch/handed-in" --lab "$lab" 2>&1 | grep "lacks Landlock"; then open="['proc']"; else open="[]"; fi
+if "$harness" lab grade 1 --seed 1 --unconfined "$scratch/handed-in" --lab "$lab" 2>&1 | grep "lacks Landlock"; then open="['other-files', 'proc']"; else open="[]"; fi
 says 1 "open: $open" "$harness" lab check
 says 1 "open: $open" "$restricted" namespaces "$harness" lab check
-says 1 "open: ['proc']" "$restricted" namespaces,landlock "$harness" lab check
+says 1 "open: ['other-files', 'proc']" "$restricted" namespaces,landlock "$harness" lab check
 # The output of `lab grade` must always tell the teacher which sandbox features the machine lacks.
-says 0 "does not allow namespaces" "$restricted" namespaces "$harness" lab grade
-says 0 "lacks Landlock" "$restricted" landlock "$harness" lab grade
+says 0 "does not allow namespaces" "$restricted" namespaces "$harness" lab grade --seed 1 --unconfined
+says 254 "accept that with --unconfined" "$restricted" landlock "$harness" lab grade --seed 1
+says 0 "lacks Landlock" "$restricted" landlock "$harness" lab grade --seed 1 --unconfined
 
 # ---- Nodes that keep their data in a file or in a service
 start 7

@@ -5,7 +5,7 @@
 . "${BASH_SOURCE[0]%/*}/says.sh"
 
 # ---- The exported folder must be self-contained: its README's commands work, and no page needs the repository.
-"$harness" lab export students --lab "$lab" >/dev/null
+"$harness" lab export students --self-study --lab "$lab" >/dev/null
 # shellcheck disable=SC2016
 (cd students && says 0 "04-two-carts" env PATH=/usr/bin:/bin bash -ec "$(sed -n '/^```sh/,/^```$/{/```/!p}' README.md)")
 (cd students/04-two-carts && says 1 "milk is added at r1" ../bin/harness lab check)
@@ -32,7 +32,7 @@ mkdir class
 names=("=1+1" "007" "-2" "@sum" "may-1" 'Müller, "Jo"' plain)
 for name in "${names[@]}"; do mkdir "class/$name"; done
 cp "$lab"/01-*/solutions/nearly/* class/plain
-"$harness" lab grade 1 class/* --lab "$lab" --csv >grades.csv 2>said
+"$harness" lab grade 1 class/* --lab "$lab" --seed 1 --csv >grades.csv 2>said
 says 0 "seed 1 is the public seed" cat said
 python3 - <<'PYTHON'
 import csv

@@ -19,10 +19,11 @@ def flat(text):
 
 
 @pytest.mark.parametrize("through, last, withheld, solved", [
-    ("", 24, [], "exercises 15, 16, 18, 19"), ("15", 15, [], None), ("16", 16, [], "exercise 15"), ("18", 18, [16, 17], None),
+    ("", 24, [16, 17, 19, 20], None), ("--self-study", 24, [], "exercises 15, 16, 18, 19"),
+    ("15", 15, [], None), ("16", 16, [], "exercise 15"), ("18", 18, [16, 17], None),
     ("19", 19, [16, 17], "exercise 18"), ("16,18", 18, [17], "exercise 15"), ("24", 24, [16, 17, 19, 20], None)])
 def test_an_export_says_what_it_gives_away_and_has_no_more(harness, folder, through, last, withheld, solved):
-    said = flat(harness(f"lab export {through and '--through'} {through} out").text)
+    said = flat(harness(f"lab export {'--through' * through[:1].isdigit()} {through} out").text)
     assert f"gives away solutions of {solved}, as" in said if solved else "gives away" not in said
     exported = sorted(folder.glob("out/lab/*/exercise.toml"))
     assert [int(file.parent.name[:2]) for file in exported] == list(range(1, last + 1))
@@ -35,7 +36,7 @@ def test_an_export_says_what_it_gives_away_and_has_no_more(harness, folder, thro
 
 
 def test_an_export_of_an_export_withholds_starters_too(harness, folder):
-    harness("lab export all")
+    harness("lab export --self-study all")
     harness("lab export some --through 18 --lab all/lab")
     assert (folder / "some/lab/15-elect-a-leader/start").exists() and not (folder / "some/lab/16-one-log/start").exists()
 
@@ -65,7 +66,7 @@ def as_exercise(number, work):
 
 
 def flags(harness, number, works, lab=TREE / "lab"):
-    rows = csv.DictReader(harness(f"lab grade {number} --csv --lab", lab, *map(unbuilt, works)).stdout.splitlines())
+    rows = csv.DictReader(harness(f"lab grade --seed 1 {number} --csv --lab", lab, *map(unbuilt, works)).stdout.splitlines())
     return {row["submission"]: row["copy_of"] for row in rows}
 
 
@@ -115,7 +116,7 @@ def test_other_names_and_comments_do_not_hide_a_later_starter(harness, folder):
 def test_a_copy_keeps_its_points_and_only_the_teacher_is_told(harness, folder):
     exercise = ending_with_step(EXERCISES[6], 1, folder)
     work = solution(exercise, "python", folder / "miller")
-    graded = harness("lab grade 6 miller --json --lab", exercise.parent)
+    graded = harness("lab grade --seed 1 6 miller --json --lab", exercise.parent)
     assert (graded.json["score"], graded.json["copy_of"]) == (3, "the reference solution of exercise 6")
     assert "miller has every statement of the reference solution" in graded.text
 
@@ -139,5 +140,5 @@ def test_grading_with_an_export_says_that_it_misses_copies(harness, folder):
     harness("lab export out --through 2")
     works = [unbuilt(solution(EXERCISES[2], "python", folder / name)) for name in ("one", "two")]
     for lab, misses in ("out/lab", True), (TREE / "lab", False):
-        said = flat(harness("lab grade 2 --lab", lab, *works).text)
+        said = flat(harness("lab grade --seed 1 2 --lab", lab, *works).text)
         assert ("copies of them are not noticed" in said, "has every statement" in said) == (misses, not misses)

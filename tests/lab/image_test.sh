@@ -20,7 +20,7 @@ make_debian "$suite" "$root"
 mkdir "$context"
 (cd "$tree/build/release" && cpack -G DEB -B "$folder/packages" >"$folder/cpack.log") || { cat "$folder/cpack.log" && exit 1; }
 cp "$folder"/packages/dynamocs_*.deb "$context"
-"$tree/build/release/bin/harness" lab export "$context/course" --lab "$tree/lab"
+"$tree/build/release/bin/harness" lab export --self-study "$context/course" --lab "$tree/lab"
 
 build_image "$tree/lab/Containerfile" "$context" "$root"
 

@@ -4,7 +4,7 @@
 . "${BASH_SOURCE[0]%/*}/says.sh"
 
 # The students' export is a working lab, and contains no solution.
-"$harness" lab export students --lab "$lab" >/dev/null
+"$harness" lab export students --self-study --lab "$lab" >/dev/null
 [[ -z $(find students -name solutions -o -name teacher.md) ]] || fail "students see: $(find students -name solutions)"
 for number in {2..13}; do
   "$harness" lab start "$number" --solution --lab "$lab" --to solved >/dev/null
@@ -39,14 +39,14 @@ says 0 "Names that nobody else has" "$harness" lab list
 says 0 "lab hint 2 2" "$harness" lab hint
 sed -i '1a this is no Python' node.py
 says 1 "SyntaxError: " "$harness" lab check
-says 0 "SyntaxError: " "$harness" lab grade
+says 0 "SyntaxError: " "$harness" lab grade --seed 1
 
 # Students who work in containers all have the user name "root". `lab start` must still give them different student
 # names, so that their tasks differ.
 for folder in one two three; do USER=root "$harness" lab start 14 --lab "$lab" --to "$scratch/$folder" >/dev/null; done
 (($(grep -h ^student "$scratch"/{one,two,three}/*/lab.toml | sort -u | wc -l) > 1)) || fail "all students have one name"
 cp -r "$scratch/one" "$scratch/copied"
-says 0 "one and copied both submitted" "$harness" lab grade 14 "$scratch"/{one,copied} --lab "$lab"
+says 0 "one and copied both submitted" "$harness" lab grade --seed 1 14 "$scratch"/{one,copied} --lab "$lab"
 
 # In the C++ exercises the student writes a plug-in for the node. Its source must be short enough to read in one go.
 for part in "$scratch"/{students/lab/*/start/c++,solved/*}/part.h; do

@@ -100,5 +100,5 @@ def test_the_table_of_marks_has_the_error_of_a_program_that_does_not_run(harness
     source, = (file for file in work.iterdir() if file.suffix not in (".toml", ".h"))
     first, rest = source.read_text().split("\n", 1)
     source.write_text(f"{first}\n{nonsense}\n{rest}" if first.startswith("#!") else f"{first}\n{rest}{nonsense}\n")
-    row, = csv.DictReader(harness(f"lab grade {number} work --csv").stdout.removeprefix("\ufeff").splitlines())
+    row, = csv.DictReader(harness(f"lab grade {number} work --seed 1 --csv").stdout.removeprefix("\ufeff").splitlines())
     assert re.search(error, row["problem"])

@@ -16,14 +16,14 @@ def test_the_marks_name_the_student_and_say_why_a_program_got_nothing(harness, f
         harness(f"lab start {exercise} --student {name} --to {name}")
     next(folder.glob(f"missing/*/{program}")).unlink()
     next(folder.glob(f"chatty/*/{program}")).write_text("#!/bin/sh\nwhile read -r line; do echo debugging; done")
-    rows = csv.DictReader(harness(f"lab grade {exercise} missing chatty --csv").stdout.splitlines())
+    rows = csv.DictReader(harness(f"lab grade --seed 1 {exercise} missing chatty --csv").stdout.splitlines())
     problems = {row["student"]: row["problem"] for row in rows}
     assert program in problems["missing"] and "debugging" in problems["chatty"]
 
 
 def test_a_lone_source_file_is_graded(harness, folder):
     shutil.copyfile(TREE / "lab/06-who-keeps-a-key/solutions/python/homes.py", folder / "handed in (1).py")
-    grade = harness("lab grade 6 'handed in (1).py' --json").json
+    grade = harness("lab grade --seed 1 6 'handed in (1).py' --json").json
     assert grade["score"] == grade["max_score"] - 1
 
 

@@ -52,7 +52,7 @@ def test_monitors_get_a_tick_only_if_it_changes_the_state(harness, folder):
     (folder / "watch.sh").write_text("tee steps | while read -r line; do echo {}; done")
     work = make_work(EXERCISES[15], {"what": "a variant", "change": IDLE_TICKS}, folder / "work")
     harness("run --sim -w election --nodes 1 --nemesis none --storage disk --time-limit 9s --seed 1 --invariants 'sh watch.sh' "
-            "--bin", work / "node.py", expect=ANY_VERDICT)
+            "--bin", work / "node.py", expect=ANY_VERDICT, DYNAMOCS_MAY_CHANGE=".")
     steps = [json.loads(line) for line in (folder / "steps").read_text().splitlines()[1:-1]]
     terms = [step["state"]["term"] for step in steps if [each["src"] for each in step["received"]] == ["clock"]]
     assert terms[:2] == [1, 2]

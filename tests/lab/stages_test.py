@@ -83,7 +83,7 @@ def test_handouts_have_plain_starters_and_no_source(harness, folder, source):
 @pytest.mark.slow
 def test_a_lone_source_file_is_run(harness, folder, source):
     (folder / "mine.py").write_text("#!/bin/sh\nwhile read -r line; do echo debugging; done")
-    assert "debugging" in harness("lab grade 1 mine.py --csv").stdout
+    assert "debugging" in harness("lab grade 1 mine.py --seed 1 --csv").stdout
 
 
 def test_an_exercise_without_markers_is_copied(harness, folder, source):

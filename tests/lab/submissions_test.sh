@@ -12,7 +12,7 @@ sed -i 's/^runs = .*/runs = 2/' lab/*/exercise.toml
 # Partitions do nothing to nodes that never talk, so that step needs enough runs to draw a pause.
 sed -i '/^points = 3/{n;s/.*/runs = 6/}' lab/*/exercise.toml
 reference=$scratch/lab/02-unique-names/solutions/python
-grade=("$harness" lab grade 2 --lab "$scratch/lab")
+grade=("$harness" lab grade 2 --seed 1 --lab "$scratch/lab")
 cd handed-in
 
 # submit NAME PYTHON [BUILD]: creates the submission NAME from a Python program and an optional build command.

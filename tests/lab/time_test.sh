@@ -37,8 +37,8 @@ for flags in "--members 4 --keys 1" "--members 4 --keys 100000" "--members 4 --k
 done >>lab/06-who-keeps-a-key/exercise.toml
 work second-step 06
 sed -i 's/^        print(/        __import__("time").sleep(line.count("cart:") > 1)\n&/' second-step/homes.py
-says 0 '"undecided_points":' "$harness" lab grade 2 build --lab "$lab" --time 1s --json & checks+=($!)
-"$harness" lab grade 6 second-step --lab lab --time 18s --csv >graded 2>&1
+says 0 '"undecided_points":' "$harness" lab grade 2 build --seed 1 --lab "$lab" --time 1s --json & checks+=($!)
+"$harness" lab grade 6 second-step --seed 1 --lab lab --time 18s --csv >graded 2>&1
 says 0 "0/1 3/3 ?/3 3/3" cat graded
 says 0 ",6,10,0,3,,3,1,\"undecided points: 3" cat graded
 says 0 "ran out of time" cat graded

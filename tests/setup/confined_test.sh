@@ -57,7 +57,7 @@ if harness-faults probe clock; then says container,seccomp 254 "--cap-add SYS_PT
 
 simulated="harness run --sim --target redis --workload counter --time-limit 1s --rate 20 --seed 7"
 says container,seccomp 254 "--cap-add SYS_PTRACE" "$simulated"
-says container 254 "--security-opt apparmor=unconfined\` (Docker, Podman), or by \`docker compose run --rm dynamocs-full" "$simulated"
+says container 254 "--security-opt apparmor=unconfined\` (Docker, Podman), or by \`docker compose run --rm dynamocs-faults" "$simulated"
 says ubuntu,user 254 "sysctl kernel.apparmor_restrict_unprivileged_userns=0" "$simulated"
 says container,unconfined 0 "no violation" "$simulated"
 

@@ -186,7 +186,8 @@ class WithDocker:
         assert FAULTS_TOOK_EFFECT.search(said) and "shared memory mappings" not in said
         expect_results(machine, CLONE)
 
-    @pytest.mark.parametrize("service, command", [("dynamocs", CUTS), ("dynamocs-full", POWER_LOSS)], ids=["network", "disk"])
+    @pytest.mark.parametrize("service, command", [("dynamocs-faults", CUTS), ("dynamocs-full", POWER_LOSS)],
+                             ids=["network", "disk"])
     def test_a_run_works_on_a_9p_share(self, machine, service, command):
         machine.as_root(f"install -d -o student -g student /share/clone; cp {CLONE}/compose.yaml /share/clone")
         said = machine(f"{COMPOSE} {service} {command}", inside="/share/clone")
@@ -212,7 +213,7 @@ class WithDocker:
         assert "if it was started with -p 127.0.0.1:8420:8420" in said and "<title>" in said and "PONG" in said
 
     def test_disk_faults_need_the_full_service(self, machine):
-        assert f"{COMPOSE} dynamocs-full" in machine(f"{COMPOSE} dynamocs {POWER_LOSS}", expect=BAD_INPUT)
+        assert f"{COMPOSE} dynamocs-full" in machine(f"{COMPOSE} dynamocs-faults {POWER_LOSS}", expect=BAD_INPUT)
         assert FAULTS_TOOK_EFFECT.search(machine(f"{COMPOSE} dynamocs-full {POWER_LOSS}"))
 
     def test_an_image_is_taken_by_its_name(self, machine, redis):
@@ -240,10 +241,10 @@ volumes: {{data: {{}}}}
 
     def test_an_archive_runs_in_the_container_and_is_unpacked_once(self, machine, redis):
         machine(f"docker save --output redis.tar {redis}")
-        assert "unpacking" in machine(f"{COMPOSE} dynamocs harness target new saved.toml --image redis.tar")
+        assert "unpacking" in machine(f"{COMPOSE} dynamocs-faults harness target new saved.toml --image redis.tar")
         machine("""sed -i '1i user = "redis"' saved.toml""")
         check = "harness target check saved.toml"
-        assert "unpacking" not in machine(f"{COMPOSE} dynamocs {check}")
+        assert "unpacking" not in machine(f"{COMPOSE} dynamocs-faults {check}")
         confined = f"docker run --rm {UNFILTERED} --volume {CLONE}:/dynamocs {IMAGE} {check}"
         assert f"`{NO_APPARMOR}`" in machine(confined, expect=BAD_INPUT)
 

@@ -22,7 +22,7 @@ build_image "$clone/Dockerfile" "$clone" "$root"
 [[ -z $(find "$root/opt/dynamocs" -name solutions) && -s $root/opt/dynamocs/lab/15-elect-a-leader/checks/scenario.py ]]
 cp -a "$clone/." "$root$workdir"
 grep -q seccomp=unconfined "$tree/.devcontainer/devcontainer.json"
-first=$(sed -n 's/^docker compose run --rm dynamocs \(harness run[^#]*\).*/\1/p' "$tree/docs/start/platforms.md")
+first=$(sed -n 's/^docker compose run --rm dynamocs-faults \(harness run[^#]*\).*/\1/p' "$tree/docs/start/platforms.md")
 # says CODE WORDS COMMAND
 says() {
   local status=0

@@ -9,6 +9,7 @@ from support.programs import BAD_INPUT, INVALID
 
 pytestmark = pytest.mark.together
 
+BEGINNING = '<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="DynamoCS">\n'
 RUN = "run --sim --workload counter --nemesis pause --bug double-increment --time-limit 10s --seed 1"
 
 
@@ -34,7 +35,7 @@ def test_each_case_has_a_name_of_its_own_and_its_message_in_its_text(harness, fo
                                      "fuzz recheck missing", "fuzz reconcile --replay missing", "test"])
 def test_bad_arguments_leave_no_old_file(harness, folder, command):
     for flag in "--junit old.xml", "--junit=old.xml":
-        (folder / "old.xml").write_text("<testsuites/>")
+        (folder / "old.xml").write_text(BEGINNING)
         harness(f"{command} {flag}", expect=BAD_INPUT)
         assert not (folder / "old.xml").exists()
 

@@ -45,44 +45,40 @@ class TestReceivedSchedules(Case):
             self.shell(REPLAYS[0], 254)
         assert os.listdir(self.folder) == ["schedule.txt"]
 
-    def test_code_is_shown_unless_the_user_typed_it(self) -> None:
+    def test_code_is_refused_unless_the_user_typed_it(self) -> None:
         (self.folder / "t.toml").write_text('workloads = ["set"]\n[node]\ncommand = ["true", "x"]\n[client]\ncommand = ["true"]\n')
         for setting, shown in (("mend=./a.so", "a.so"), ("upgrade-from=./old", "old"), ("target=t.toml", "true x")):
             self.receive(setting)
             code = 255 if "target" in setting else 254  # its node ends at once; the other files are missing
-            assert re.search(rf"your permissions:\n(  .*\n)*  .*{shown}", self.shell(REPLAYS[0], code))
-            assert "your permissions" not in self.shell(f"{REPLAYS[0]} --{setting}", code)
+            assert re.search(rf"add: --{setting.partition('=')[0]} (?s:.*){shown}", self.shell(REPLAYS[0], 254))
+            assert "names a program" not in self.shell(f"{REPLAYS[0]} --{setting}", code)
 
     def test_shrink_writes_through_no_link(self) -> None:
         self.receive("nodes=3")
         assert "--out" in self.shell("mkdir shrunk && ln -s ../notes shrunk/schedule.txt && harness shrink .", 254)
 
-    def test_a_terminal_is_asked_first(self) -> None:
-        mark = self.folder / "mark"
-        self.receive(f"nodes=1 target=maelstrom workload=echo bin='/usr/bin/touch {mark}'")
+    def test_a_terminal_makes_no_difference(self) -> None:
+        self.receive("nodes=1 target=maelstrom workload=echo bin=/usr/bin/true")
         for command in REPLAYS:
-            for answer in ("\n", "no\n", "\x04", "y\n"):
-                keyboard, terminal = os.openpty()
-                os.write(keyboard, answer.encode())
-                subprocess.run(command.split(), cwd=self.folder, stdin=terminal, stdout=subprocess.DEVNULL, stderr=terminal)
-                os.close(terminal)
-                assert re.search(rb"/usr/bin/touch .*\s+Run it\?", read_to_end(keyboard))
-                assert mark.exists() == (answer == "y\n")
-            mark.unlink()
+            keyboard, terminal = os.openpty()
+            os.write(keyboard, b"y\n")
+            ended = subprocess.run(command.split(), cwd=self.folder, stdin=terminal, stdout=subprocess.DEVNULL, stderr=terminal)
+            os.close(terminal)
+            assert ended.returncode == 254 and b"add: --bin /usr/bin/true" in read_to_end(keyboard)
 
-    def test_only_the_users_own_run_is_replayed_unannounced(self) -> None:
+    def test_only_the_users_own_run_is_replayed_without_its_flags(self) -> None:
         (self.folder / "node.py").write_text(WRONG_ECHO)
         node = "--bin 'python3 node.py' -w echo --nodes 1 --time-limit 1s --rate 5 --sim --seed 1"
         for command in (f"run {node}", f"fuzz {node} --nemesis none --runs 1 --shrink-time 1ms"):
             self.shell(f"harness {command}", 1)
-            assert "your permissions" not in self.shell("harness shrink --time 1ms", 1)
+            assert "names a program" not in self.shell("harness shrink --time 1ms", 1)
         replay = "harness run --sim --schedule"
         for foreign in (
             f"cp -a store/latest/ copy && {replay} copy",
             f"mkdir other && cp node.py other && cd other && {replay} ../store/latest",
             f"sed 's/python3 node/python3 -B node/' copy/schedule.txt >store/latest/edited.txt && {replay} store/latest/edited.txt",
         ):
-            assert "your permissions" in self.shell(foreign, 1)
+            assert "names a program" in self.shell(foreign, 254)
 
 
 class TestManners(Case):

@@ -178,9 +178,10 @@ TEST_F(TargetCheck, WaitsForTheCommandThatSaysWhetherEachNodeIsReady) {
 TEST_F(TargetCheck, SLOW_SendsNoSigtermWhereNodesHaveNoTimeToStop) {
   const std::string told = workshop.path() / "told";
   const std::string node = "trap 'touch \"" + told + "\"; exit' TERM; sleep 60 & wait";
-  check(node, "", std::string(kSoon) + "stop_seconds = 0\n");
+  const std::string top = std::string(kSoon) + "may_change = ['.']\n";
+  check(node, "", top + "stop_seconds = 0\n");
   EXPECT_FALSE(std::filesystem::exists(told));
-  check(node, "", kSoon);
+  check(node, "", top);
   EXPECT_TRUE(std::filesystem::exists(told));
 }
 

@@ -21,7 +21,7 @@ class TestWorkloads(InFolder):
     def test_a_client_knows_all_nodes_and_a_workload_has_its_own_promise(self) -> None:
         (self.folder / "client.sh").write_text('echo "$1" >peers; while read -r _; do echo \'{"type":"ok"}\'; done')
         (self.folder / "store.toml").write_text(
-            'workloads = ["register", "log"]\npromises = {log = "linearizable"}\nsettle_seconds = 0\n'
+            'workloads = ["register", "log"]\npromises = {log = "linearizable"}\nsettle_seconds = 0\nmay_change = ["."]\n'
             'node = {command = ["sleep", "600"]}\nclient = {command = ["sh", "client.sh", "{peers:NAME}"]}\n'
         )
         for workload, mode in (("register", "sloppy"), ("log", "lin")):

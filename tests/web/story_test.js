@@ -28,7 +28,7 @@ function harness(words) {
 
 test("shows who kept what, and the faults around it", async () => {
   harness(
-    "run --sim --seed 4 --bug forget-hints --replicas 1 --read-quorum 1 --write-quorum 1 --nemesis partition,kill " +
+    "run --sim --seed 3 --bug forget-hints --replicas 1 --read-quorum 1 --write-quorum 1 --nemesis partition,kill " +
       "--partition halves --kill all --time-limit 10s --nemesis-interval 3s",
   );
   harness("story --html story.html");
@@ -166,7 +166,7 @@ test("tells a counter by its increments and the cut, and explains no mark that i
     `# workload=retried-counter nemesis=partition target=maelstrom bin=${program} nodes=2 time-limit=1s seed=1\n` +
       "@0.100s partition halves n1|n2 n1>n2 n2>n1\n@0.200s p0 counter.add counter 3 via n1\n",
   );
-  harness("run --sim --schedule counter.txt --store counted");
+  harness(`run --sim --bin ${program} --schedule counter.txt --store counted`);
   harness("story counted/latest --html counter.html");
   await open(join(folder, "counter.html"), async (page) => {
     await page.getByText("process 0 adds +3 through n1").waitFor();
@@ -185,7 +185,7 @@ test("shows the duplicate message that is the bug of exercise 3", async () => {
     `# workload=retried-counter target=maelstrom bin=${program} nodes=2 time-limit=1s seed=1\n` +
       "@0.100s p0 counter.add counter 3 via n1\n",
   );
-  harness("run --sim --schedule twice.txt --store twice");
+  harness(`run --sim --bin ${program} --schedule twice.txt --store twice`);
   await open(join(folder, "twice", "latest", "report.html"), async (page) => {
     const story = page.locator(".verdict > .witness .story");
     await story.getByText('n2 receives sold {"delta":3} from n1 again').click();

@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 #include <poll.h>
 #include <sched.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -15,6 +16,7 @@
 
 #include "harness/base/assertion_files.h"
 #include "harness/base/command.h"
+#include "harness/base/write_rules.h"
 #include "harness/hosts/agent/listeners.h"
 #include "harness/hosts/agent/network.h"
 #include "harness/hosts/agent/processes.h"
@@ -121,6 +123,7 @@ class Agent {
     const auto number = [&request](size_t at) { return std::stoll(request.at(at)); };
     const auto nothing = [] { return std::string(); };
     if (verb == "start") return start(request, place).map(nothing);
+    if (verb == "confine") return confine_nodes({request.begin() + 2, request.end()}).map(nothing);
     if (verb == "signal") {
       return processes_.signal(request.at(2), static_cast<Machine::Signal>(number(3))).map([](uint64_t count) {
         return std::to_string(count);
@@ -175,6 +178,14 @@ class Agent {
     return pid == 0 ? 0 : setup_.outside_pid(pid);
   }
 
+  Status confine_nodes(std::vector<std::filesystem::path> writable) {
+    temporary_folder_ = setup_.folder + "/tmp";
+    ::mkdir(temporary_folder_.c_str(), 0);
+    ::chmod(temporary_folder_.c_str(), 01777);  // a node may become another user
+    writable.emplace_back(setup_.folder);
+    return make_write_rules(writable, true).map([this](Fd rules) { write_rules_ = std::move(rules); });
+  }
+
   Status start(const Message& request, const AgentSetup::Place& place) {
     const std::string& name = request.at(2);
     if (processes_.pid(name) != 0)
@@ -184,11 +195,15 @@ class Agent {
     Subprocess::Options options{.network_namespace = place.network_namespace, .limits = setup_.limits};
     if (place.listen_fd >= 0 && name == request[1]) options.inherited_fds = {place.listen_fd};
     if (name == request[1] || name == storage_of(request[1])) {
-      options.mount_namespace = place.mount_namespace;
+      options.enclosure = {-1, place.mount_namespace, write_rules_.get(), temporary_folder_};
       options.before_exec = [&] { return place.before_exec(*argv); };
       const std::filesystem::path assertions = std::filesystem::path(setup_.folder) / kAssertionsFolder;
       if (::access(assertions.c_str(), W_OK) == 0)
         options.environment = {assertion_variable(assertions, name, ++starts_)};
+      if (write_rules_ && mounts_faulty_disk(*argv)) {
+        options.inherited_fds.push_back(std::exchange(options.enclosure.write_rules, -1));
+        options.environment.push_back(fmt::format("{}={}", kWriteRulesVariable, write_rules_.get()));
+      }
     }
     return processes_.start(name, *argv, fmt::format("{}/{}.log", setup_.folder, name), std::move(options));
   }
@@ -211,10 +226,17 @@ class Agent {
   const AgentSetup& setup_;
   NamedProcesses processes_;
   uint64_t starts_ = 0;
+  Fd write_rules_;
+  std::string temporary_folder_;
   std::vector<Fd> listeners_;
 };
 
 }  // namespace
+
+bool mounts_faulty_disk(const std::vector<std::string>& argv) {
+  const auto is_mounter = [](const auto& a, const auto& b) { return a.ends_with("/harness-faults") && b == "run"; };
+  return std::ranges::adjacent_find(argv, is_mounter) != argv.end();
+}
 
 void serve_harness(const Channel& channel, const AgentSetup& setup) { Agent(channel, setup).serve(); }
 

@@ -8,6 +8,10 @@
 //   finish MACHINE PROCESS MILLISECONDS              fetch  MACHINE PATH OFFSET             ok BYTES
 //   pid    MACHINE PROCESS                ok PID     clocks MACHINE                         ok "STEADY WALL" (ns)
 //
+// After this one, Landlock lets the machine's nodes write only in the agent's folder and in the given paths:
+//
+//   confine MACHINE PATH…
+//
 // These try the machine's network (network.h, listeners.h):
 //
 //   addresses MACHINE                                        ok "ADDRESS…"
@@ -46,6 +50,9 @@ struct AgentSetup {
   // Translates a process id into the id that the harness sees.
   std::function<pid_t(pid_t)> outside_pid = [](pid_t pid) { return pid; };
 };
+
+// True for the command of a node that first mounts its faulty disk.
+bool mounts_faulty_disk(const std::vector<std::string>& argv);
 
 // Answers requests until the harness is gone. Returns when all processes that it started are gone too.
 void serve_harness(const Channel& channel, const AgentSetup& setup);

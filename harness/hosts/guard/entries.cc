@@ -2,7 +2,6 @@
 
 #include <dirent.h>
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <sys/sendfile.h>
 #include <unistd.h>
 
@@ -28,15 +27,9 @@ bool copy_contents(const Fd& from, const Fd& to, off_t size) {
   return errno == ENXIO && ::ftruncate(to.get(), size) == 0;
 }
 
-// Where the file system allows it, the copy gets its name only when it is complete: a parallel run may read it.
 bool copy_regular_file(const std::filesystem::path& from, const std::filesystem::path& to, off_t size) {
   const Fd source(::open(from.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
   if (!source) return false;
-  if (const Fd unnamed{::open(to.parent_path().c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600)}) {
-    const std::string link = fmt::format("/proc/self/fd/{}", unnamed.get());
-    return copy_contents(source, unnamed, size) &&
-           ::linkat(AT_FDCWD, link.c_str(), AT_FDCWD, to.c_str(), AT_SYMLINK_FOLLOW) == 0;
-  }
   const Fd named(::open(to.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
   const bool copied = named && copy_contents(source, named, size);
   if (named && !copied) ::unlink(to.c_str());

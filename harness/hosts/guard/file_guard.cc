@@ -2,18 +2,22 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sched.h>
+#include <sys/socket.h>
 #include <sys/xattr.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <climits>
 #include <cstdio>
-#include <map>
-#include <set>
 #include <sstream>
 #include <tuple>
 
 #include "harness/base/printable.h"
+#include "harness/base/privileges.h"
+#include "harness/base/write_rules.h"
 #include "harness/hosts/guard/entries.h"
 
 namespace harness {
@@ -29,64 +33,33 @@ bool replaces_folder(const std::filesystem::path& upper) {
       [&upper](const char* mark) { return ::lgetxattr(upper.c_str(), mark, nullptr, 0) > 0; });
 }
 
-// What earlier runs of this process have left on the machine, with its status then. A search, or a check, makes many
-// runs. These files belong to the store and not to the machine, so a later run may really change them.
-std::map<std::filesystem::path, struct stat> kept_by_this_process;
-
-// False once anybody else has touched the file.
-bool was_kept_earlier(const std::filesystem::path& path) {
-  const auto kept = kept_by_this_process.find(path);
-  const auto now = kept == kept_by_this_process.end() ? std::nullopt : entry_status(path);
-  if (!now) return false;
-  const struct stat& then = kept->second;
-  return now->st_dev == then.st_dev && now->st_ino == then.st_ino && now->st_size == then.st_size &&
-         now->st_ctim.tv_sec == then.st_ctim.tv_sec && now->st_ctim.tv_nsec == then.st_ctim.tv_nsec;
-}
-
-// Python renews these by itself whenever a source has changed. They are neither reported nor kept.
+// Python renews these by itself whenever a source has changed. They are neither reported nor saved.
 bool is_python_cache(const std::filesystem::path& path) {
   return path.filename() == "__pycache__" ||
          (path.extension() == ".pyc" && path.filename().native().find(".cpython-") != std::string::npos);
 }
 
-// Copies what is missing from an upper layer, except sockets. It descends through no symbolic link.
-struct LayerCopy {
-  std::vector<std::pair<std::filesystem::path, mode_t>> made;  // folders stay writable, and precede their entries
-  std::string first_error;
+// Copies an upper layer, except sockets. It descends through no symbolic link. Folders stay writable.
+void copy_layer(const std::filesystem::path& upper, const std::filesystem::path& path, std::string& first_error) {
+  const auto written = entry_status(upper);
+  if (!written || is_python_cache(path) || is_whiteout(*written) || S_ISSOCK(written->st_mode)) return;
+  if (!entry_status(path) && !copy_entry(upper, path) && first_error.empty()) first_error = errno_text(path.native());
+  if (const auto now = entry_status(path); !S_ISDIR(written->st_mode) || !now || !S_ISDIR(now->st_mode)) return;
+  ::chmod(path.c_str(), written->st_mode | S_IRWXU);
+  for (const std::string& name : entry_names(upper)) copy_layer(upper / name, path / name, first_error);
+}
 
-  void add(const std::filesystem::path& upper, const std::filesystem::path& path) {
-    const auto written = entry_status(upper);
-    if (!written || is_python_cache(path)) return;
-    if (was_kept_earlier(path) && entries_differ(upper, path)) ::unlink(path.c_str());
-    if (is_whiteout(*written) || S_ISSOCK(written->st_mode)) return;
-    const bool is_folder = S_ISDIR(written->st_mode);
-    if (!entry_status(path)) {
-      if (copy_entry(upper, path)) {
-        made.emplace_back(path, written->st_mode);
-        if (is_folder) ::chmod(path.c_str(), written->st_mode | S_IRWXU);
-      } else if (first_error.empty() && (errno != EEXIST || entries_differ(upper, path))) {
-        first_error = errno_text(path.native());
-      }
-    }
-    if (const auto now = entry_status(path); !is_folder || !now || !S_ISDIR(now->st_mode)) return;
-    for (const std::string& name : entry_names(upper)) add(upper / name, path / name);
+// Runs in a copy of the harness. It tells the harness when it has a user namespace, and waits for its ids.
+tl::expected<View, std::string> make_own_view(const GuardScope& scope, int harness) {
+  const uid_t user = ::geteuid();
+  const gid_t group = ::getegid();
+  if (::unshare(CLONE_NEWNS) != 0) {
+    if (::unshare(CLONE_NEWUSER | CLONE_NEWNS) != 0) return tl::unexpected(why_no_namespaces(errno));
+    send_parcel(harness, "u");
+    receive_parcel(harness, 1);
+    if (!keep_own_ids(user, group)) return errno_error("using a user namespace");
   }
-};
-
-// If the copy has many entries, a new folder stands for all that is in it.
-void name_copied_files(const LayerCopy& copy) {
-  constexpr size_t kMaxListed = 20;
-  std::set<std::filesystem::path> folders;
-  std::string lines;
-  for (const auto& [path, mode] : copy.made) {
-    const bool is_covered = copy.made.size() > kMaxListed && folders.contains(path.parent_path());
-    if (S_ISDIR(mode)) folders.insert(path);
-    if (!is_covered && !kept_by_this_process.contains(path))
-      lines += fmt::format("  {}{}\n", on_one_line(path.native()), S_ISDIR(mode) ? "/" : "");
-  }
-  if (!lines.empty())
-    std::fprintf(stderr, "the store created these outside {data}, and they were copied to the machine:\n%s",
-                 lines.c_str());
+  return View::create(scope, {});
 }
 
 struct WrittenSearch {
@@ -108,18 +81,80 @@ struct WrittenSearch {
 
 }  // namespace
 
-FileGuard FileGuard::unavailable(std::string why) {
-  FileGuard guard;
-  guard.why_unavailable_ = std::move(why);
+std::string first_paths(const std::vector<std::string>& paths) {
+  constexpr size_t kMaxShown = 10;
+  std::vector<std::string> names;
+  for (size_t i = 0; i < std::min(paths.size(), kMaxShown); ++i) names.push_back(on_one_line(paths[i]));
+  const std::string more = paths.size() > kMaxShown ? fmt::format(" and {} more", paths.size() - kMaxShown) : "";
+  return fmt::format("{}{}", fmt::join(names, ", "), more);
+}
+
+std::string refusal_to_start(const std::string& why) {
+  return fmt::format(
+      "the program was not started, because nothing here can keep it from changing your files ({}). To run it with "
+      "all your permissions, set {}=/",
+      why, kMayChangeVariable);
+}
+
+FileGuard::Made FileGuard::create(const std::optional<GuardScope>& scope) {
+  if (!scope) return FileGuard();
+  auto ends = open_socket_pair(SOCK_SEQPACKET);
+  if (!ends) return tl::unexpected(ends.error());
+  const auto make = [&] {
+    const auto view = make_own_view(*scope, ends->theirs.get());
+    send_parcel(ends->theirs.get(), view ? "+" + view->descriptors() : "-" + view.error());
+    receive_parcel(ends->theirs.get(), 1);  // it is killed when its descriptors have been opened
+    return 0;
+  };
+  auto maker = Subprocess::start_copy(make, {});
+  if (!maker) return tl::unexpected(maker.error());
+  ends->theirs.close();
+  const pid_t id = maker->started().value_or(0);
+  std::string told = receive_parcel(ends->ours.get(), PATH_MAX).text;
+  Fd user_namespace;
+  if (told == "u") {
+    user_namespace = open_to_read(fmt::format("/proc/{}/ns/user", id).c_str());
+    share_all_ids(id);
+    send_parcel(ends->ours.get(), "u");
+    told = receive_parcel(ends->ours.get(), PATH_MAX).text;
+  }
+  if (told.empty()) told = "-the process that makes the overlays has ended";
+  Made guard = told[0] == '+' ? adopt(id, told.substr(1), *scope) : tl::unexpected(told.substr(1));
+  if (!guard) return read_only(*scope, {}, guard.error());
+  guard->user_namespace_ = std::move(user_namespace);
   return guard;
 }
 
-FileGuard FileGuard::adopt(pid_t maker, const std::string& descriptors, const GuardScope& scope) {
+FileGuard::Made FileGuard::read_only(const GuardScope& scope, const GuardScope::Paths& data,
+                                     const std::string& why_no_view) {
+  // A program that Landlock restricts cannot mount its image.
+  if (!scope.images.empty()) return tl::unexpected(refusal_to_start(why_no_view));
+  FileGuard guard;
+  guard.temporary_ = std::make_unique<Scratch>("tmp");
+  ::chmod(guard.temporary_->path().c_str(), 01777);  // a program may become another user
+  GuardScope::Paths writable = scope.may_change;
+  writable.insert(writable.end(), data.begin(), data.end());
+  writable.push_back(guard.temporary_->path());
+  auto rules = make_write_rules(writable, !data.empty());
+  if (!rules) return tl::unexpected(refusal_to_start(why_no_view + "; " + rules.error()));
+  guard.write_rules_ = std::move(*rules);
+  guard.why_read_only_ = why_no_view;
+  return guard;
+}
+
+Enclosure FileGuard::enclosure() const {
+  return {.user_namespace = user_namespace_.get(),
+          .mount_namespace = view_.of_clients.get(),
+          .write_rules = write_rules_.get(),
+          .temporary_folder = temporary_ ? absolute(temporary_->path()) : ""};
+}
+
+FileGuard::Made FileGuard::adopt(pid_t maker, const std::string& descriptors, const GuardScope& scope) {
   std::vector<Fd> copies;
   std::istringstream numbers(descriptors);
   for (std::string number; numbers >> number;) {
     const std::string file = fmt::format("/proc/{}/fd/{}", maker, number);
-    if (!copies.emplace_back(open_to_read(file.c_str()))) return unavailable(errno_text(file));
+    if (!copies.emplace_back(open_to_read(file.c_str()))) return errno_error(file);
   }
   FileGuard guard;
   guard.view_ = {std::move(copies.at(0)), std::move(copies.at(1)), {}};
@@ -149,38 +184,39 @@ std::vector<FileGuard::Overlay> FileGuard::overlays() const {
   return all;
 }
 
-// Parallel runs of one store create the same files. That one of them was faster is no damage by the other.
-bool FileGuard::is_new_on_machine(const std::filesystem::path& path) const {
-  struct statx status {};
-  return !is_within(path, scope_.results) &&
-         ::statx(AT_FDCWD, path.c_str(), AT_SYMLINK_NOFOLLOW, STATX_BTIME, &status) == 0 &&
-         (status.stx_mask & STATX_BTIME) != 0 &&
-         std::tuple<int64_t, int64_t>(status.stx_btime.tv_sec, status.stx_btime.tv_nsec) >
-             std::tuple<int64_t, int64_t>(began_.tv_sec, began_.tv_nsec);
-}
-
-void FileGuard::find_changes(const Overlay& at, bool also_to_new, std::vector<ProtectedPath>& found) const {
+void FileGuard::find_changes(const Overlay& at, std::vector<ProtectedPath>& found,
+                             std::vector<std::string>& created) const {
   const auto written = entry_status(at.upper), existing = entry_status(at.path);
-  if (!written || !existing || is_python_cache(at.path) || was_kept_earlier(at.path)) return;
-  if (!also_to_new && is_new_on_machine(at.path)) return;
-  if (is_whiteout(*written) || (replaces_folder(at.upper) && !is_new_on_machine(at.path)))
-    return found.push_back({at.path, true});
+  if (!written || is_python_cache(at.path)) return;
+  if (!existing) {
+    if (!is_whiteout(*written) && !S_ISSOCK(written->st_mode)) created.push_back(at.path);
+    return;
+  }
+  if (is_whiteout(*written) || replaces_folder(at.upper)) return found.push_back({at.path, true});
   const std::filesystem::path stand_in = in_layers(kStandIns + at.path.native());
   // An overlay copies a file into its upper layer as soon as it is opened for writing. SQLite, for one, then leaves the
   // file as it is, and puts its changes into a new file beside it.
-  const bool was_opened = S_ISREG(written->st_mode) && !is_new_on_machine(at.path);
-  if (was_opened || entries_differ(at.upper, entry_status(stand_in) ? stand_in : at.path))
+  if (S_ISREG(written->st_mode) || entries_differ(at.upper, entry_status(stand_in) ? stand_in : at.path))
     found.push_back({at.path, false});
   if (!S_ISDIR(written->st_mode) || !S_ISDIR(existing->st_mode)) return;
-  for (const std::string& name : entry_names(at.upper))
-    find_changes({at.upper / name, at.path / name}, also_to_new, found);
+  for (const std::string& name : entry_names(at.upper)) find_changes({at.upper / name, at.path / name}, found, created);
 }
 
 std::vector<ProtectedPath> FileGuard::protected_paths() const {
   std::vector<ProtectedPath> found;
-  for (const Overlay& overlay : overlays()) find_changes(overlay, false, found);
+  std::vector<std::string> created;
+  for (const Overlay& overlay : overlays()) find_changes(overlay, found, created);
   std::ranges::sort(found);
   return found;
+}
+
+std::vector<std::string> FileGuard::written_paths() const {
+  std::vector<ProtectedPath> found;
+  std::vector<std::string> paths;
+  for (const Overlay& overlay : overlays()) find_changes(overlay, found, paths);
+  for (const ProtectedPath& each : found) paths.push_back(each.path);
+  std::ranges::sort(paths);
+  return paths;
 }
 
 WrittenFiles FileGuard::written_files(const GuardScope::Paths& skipped) const {
@@ -206,72 +242,23 @@ const std::filesystem::path& FileGuard::saved_in() const {
 }
 
 void FileGuard::close() const {
-  if (std::exchange(closed_, true)) return;
-  std::vector<ProtectedPath> changes;
-  for (const Overlay& overlay : overlays()) find_changes(overlay, true, changes);
-  if (saved_in_ || !changes.empty() || !copy_to_machine()) save();
-}
-
-std::vector<std::string> FileGuard::kept_files() {
-  std::vector<std::string> files;
-  for (const auto& [path, status] : kept_by_this_process) {
-    if (was_kept_earlier(path)) files.push_back(path);
-  }
-  return files;
-}
-
-void FileGuard::count_as_kept(const std::vector<std::string>& files) {
-  for (const std::string& file : files) {
-    if (const auto status = entry_status(file)) kept_by_this_process[file] = *status;
-  }
-}
-
-// If one file cannot be copied, the others are removed again.
-bool FileGuard::copy_to_machine() const {
-  LayerCopy copy;
-  for (const Overlay& overlay : overlays()) {
-    for (const std::filesystem::path& kept : scope_.kept) {
-      const bool is_part = is_within(kept, overlay.path) && kept != overlay.path;
-      if (!is_part && !is_within(overlay.path, kept)) continue;
-      const Overlay from = is_part ? Overlay{overlay.upper / kept.lexically_relative(overlay.path), kept} : overlay;
-      // A folder that somebody else has removed meanwhile stays removed.
-      if (entry_status(from.path)) copy.add(from.upper, from.path);
-    }
-  }
-  const bool is_complete = copy.first_error.empty();
-  if (is_complete) name_copied_files(copy);
-  for (; !copy.made.empty(); copy.made.pop_back()) {
-    const auto& [path, mode] = copy.made.back();
-    if (!is_complete) {
-      (void)std::remove(path.c_str());
-    } else if (S_ISDIR(mode)) {
-      ::chmod(path.c_str(), mode);
-    } else if (const auto status = entry_status(path)) {
-      kept_by_this_process[path] = *status;
-    }
-  }
-  if (!is_complete)
-    std::fprintf(stderr, "cannot keep a file that the store created: %s\n", on_one_line(copy.first_error).c_str());
-  return is_complete;
-}
-
-void FileGuard::save() const {
+  if (std::exchange(closed_, true) || !has_view()) return;
   const bool is_announced = saved_in_.has_value();
-  if (saved_in().empty()) return;
+  const std::vector<std::string> written = written_paths();
+  if ((written.empty() && !is_announced) || saved_in().empty()) return;
   std::error_code ignored;          // a folder that is missing makes the copy fail
   remove_all(saved_in(), ignored);  // a finding is replayed in the same folder
   create_directory(saved_in(), ignored);
-  LayerCopy copy;
+  std::string error;
   for (const Overlay& overlay : overlays()) {
     const std::filesystem::path to = saved_in() / overlay.path.relative_path();
     create_directories(to.parent_path(), ignored);
-    copy.add(overlay.upper, to);
+    copy_layer(overlay.upper, to, error);
   }
-  if (!copy.first_error.empty())
-    std::fprintf(stderr, "cannot save a file that the store wrote: %s\n", on_one_line(copy.first_error).c_str());
+  if (!error.empty()) fmt::print(stderr, "cannot save a file that the store wrote: {}\n", on_one_line(error));
   if (is_announced) return;
-  std::fprintf(stderr, "the files outside {data} are unchanged; what the store wrote there is saved in %s\n",
-               on_one_line(saved_in().native()).c_str());
+  fmt::print(stderr, "the store wrote {}; that is saved in {}, and the machine's files are unchanged\n",
+             first_paths(written), on_one_line(saved_in().native()));
 }
 
 }  // namespace harness

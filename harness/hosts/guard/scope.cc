@@ -4,8 +4,10 @@
 #include <cstdlib>
 #include <fstream>
 #include <set>
+#include <sstream>
 #include <string>
 
+#include "harness/base/confinement.h"
 #include "harness/hosts/guard/mounts.h"
 
 namespace harness {
@@ -36,10 +38,22 @@ GuardScope::Paths bound_unix_sockets(const GuardScope& scope) {
 
 }  // namespace
 
-GuardScope GuardScope::of(const Paths& may_change, const std::filesystem::path& results, Paths used) {
+GuardScope::Paths with_paths_that_may_change(GuardScope::Paths paths) {
+  const char* variable = std::getenv(kMayChangeVariable);
+  std::istringstream listed(variable == nullptr ? "" : variable);
+  for (std::string path; std::getline(listed, path, ':');) {
+    if (!path.empty()) paths.emplace_back(path);
+  }
+  return paths;
+}
+
+std::optional<GuardScope> GuardScope::of(const Paths& may_change, const std::filesystem::path& results, Paths used) {
+  // Returns early because the rest reads the file system, and a search makes thousands of runs.
+  if (std::ranges::count(may_change, "/") > 0 || confinement_of_programs()) return std::nullopt;
   used.insert(used.end(), {".", results});
   GuardScope scope;
-  scope.may_change = resolve_existing(may_change, scope);
+  scope.may_change = resolve_existing(with_paths_that_may_change(may_change), scope);
+  if (std::ranges::count(scope.may_change, "/") > 0) return std::nullopt;
   scope.silent = find_silent_mounts(resolve_existing(used, scope));
   for (const char* variable : {"HOME", "TMPDIR"}) {
     if (const char* folder = std::getenv(variable)) used.emplace_back(folder);

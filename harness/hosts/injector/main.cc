@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/write_rules.h"
 #include "harness/hosts/injector/clock_tracer.h"
 #include "harness/hosts/injector/control.h"
 #include "harness/hosts/injector/mount.h"
@@ -72,11 +73,17 @@ int run_command(const std::string& folder, char** program) {
   const std::filesystem::path here = std::filesystem::current_path(ignored);
   const Answer attached = mount_over(folder).and_then([&](Fd fuse) { return send_order(folder, "attach", fuse); });
   if (!attached) return fail(kFailed, attached.error());
-  // Some containers intercept calls themselves, which rules this out. Few stores need it, so the node still starts.
+  // Some containers intercept calls themselves, which rules this out. A store that relies on them would then be blamed.
   const Answer seen =
       intercept_sync_calls().and_then([&](Fd calls) { return send_order(folder, "attach-sync-calls", calls); });
-  if (!seen) fmt::print(stderr, "harness-faults: sync and syncfs will make nothing durable: {}\n", seen.error());
+  if (!seen)
+    return fail(kFailed, "sync and syncfs cannot be watched here, so use --sim for disk faults: " + seen.error());
   std::filesystem::current_path(here, ignored);  // enter the working directory again: the mount may now cover it
+  if (const char* variable = std::getenv(kWriteRulesVariable)) {
+    const Fd rules(static_cast<int>(std::strtol(variable, nullptr, 10)));
+    ::unsetenv(kWriteRulesVariable);
+    if (!obey_landlock_rules(rules.get())) return fail(kFailed, errno_text("Landlock"));
+  }
   return execute(program);
 }
 

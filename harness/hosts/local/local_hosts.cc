@@ -117,6 +117,15 @@ tl::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, st
   const auto link = std::make_shared<AgentLink>((*namespace_host)->channel(), std::nullopt, [](Channel::Failure) {
     return "the process that manages the hosts has exited, and all nodes with it";
   });
+  if (const std::string& why = (*namespace_host)->why_no_view; !why.empty()) {
+    const GuardScope::Paths data = {folder, hosts.front().directory.parent_path()};
+    auto guard = FileGuard::read_only(*options.guard, data, why);
+    if (!guard) return tl::unexpected(guard.error());
+    (*namespace_host)->guard = std::move(*guard);
+    Message request = {"confine", kHub, data.back()};
+    request.insert(request.end(), options.guard->may_change.begin(), options.guard->may_change.end());
+    if (const auto confined = link->request(request); !confined) return tl::unexpected(confined.error());
+  }
   std::shared_ptr<Firewall> firewall;
   if (way != Way::kLoopback) {
     // Chooses the iptables chains. Packets between nodes cross FORWARD in the hub (the routing namespace). Replies to
@@ -155,8 +164,10 @@ LocalHosts::~LocalHosts() = default;
 
 const FileGuard& LocalHosts::guard() const { return namespace_host_->guard; }
 
-int LocalHosts::mounts_of_clients() const {
-  return (guard() ? guard().view().of_clients : namespace_host_->unguarded_mounts).get();
+Enclosure LocalHosts::enclosure_of_clients() const {
+  Enclosure enclosure = guard().enclosure();
+  if (!guard().has_view()) enclosure.mount_namespace = namespace_host_->unguarded_mounts.get();
+  return enclosure;
 }
 
 std::filesystem::path LocalHosts::image_places() const {

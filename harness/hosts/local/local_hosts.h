@@ -38,7 +38,7 @@ class LocalHosts : public RealHosts {
     // For each node, and separately for its storage server. The kill of a node that uses more counts as an unexpected
     // end, which ProcessEnd::why and the node's log explain.
     ProcessLimits limits = {};
-    std::optional<GuardScope> guard = std::nullopt;  // protects the machine's files from the nodes, if that is possible
+    std::optional<GuardScope> guard = std::nullopt;  // protects the machine's files from the nodes
     ImageSetup images = {};
     std::filesystem::path disks = {};  // if it is given, the node directories and change logs go here instead
   };
@@ -49,8 +49,7 @@ class LocalHosts : public RealHosts {
   ~LocalHosts() override;
 
   const FileGuard& guard() const;
-  // The mount namespace in which clients and commands find the names and images of the nodes; -1 if there is none.
-  int mounts_of_clients() const;
+  Enclosure enclosure_of_clients() const;  // in which they, and commands, also find the names and images of the nodes
   std::filesystem::path image_places() const;  // by which this process reaches them (harness/hosts/images/roots.h)
 
  private:

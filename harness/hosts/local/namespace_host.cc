@@ -180,10 +180,7 @@ class NamespaceHostProcess {
 
   // Runs in a node's process before exec. `harness-faults run` needs the only listener, and watches the moves itself.
   bool hand_moves_to_watcher(const std::string& host, const std::vector<std::string>& argv) const {
-    const auto is_faulty_disk = [](const auto& a, const auto& b) {
-      return a.ends_with("/harness-faults") && b == "run";
-    };
-    if (!watcher_ || std::ranges::adjacent_find(argv, is_faulty_disk) != argv.end()) return true;
+    if (!watcher_ || mounts_faulty_disk(argv)) return true;
     const Fd listener = install_listener(watcher_->filter);
     return !listener || send_parcel(watcher_->socket.get(), host, listener.get());
   }
@@ -276,8 +273,13 @@ tl::expected<std::unique_ptr<NamespaceHost>, std::string> fork_namespace_host(co
   const auto ready = child->channel().receive();
   if (!ready) return tl::make_unexpected("the process that creates the hosts exited before it was ready");
   if (ready->at(0) == "error") return tl::make_unexpected(ready->at(1));
-  child->guard = ready->at(0) == "guarded" ? FileGuard::adopt(pid, ready->at(1), *setup.guard)
-                                           : FileGuard::unavailable(ready->at(1));
+  if (ready->at(0) == "guarded") {
+    auto guard = FileGuard::adopt(pid, ready->at(1), *setup.guard);
+    if (!guard) return tl::unexpected(guard.error());
+    child->guard = std::move(*guard);
+  } else {
+    child->why_no_view = ready->at(1);
+  }
   const auto borrow = [pid](const std::string& fd) {
     return open_to_read(fmt::format("/proc/{}/fd/{}", pid, fd).c_str());
   };

@@ -55,7 +55,8 @@ class NamespaceHost {
   Status enter_hub(LocalHosts::Way way) const;
 
   FileGuard guard;
-  Fd unguarded_mounts;  // the mount namespace for clients, if there is no guard
+  std::string why_no_view;  // empty if there is one, or none was wanted
+  Fd unguarded_mounts;      // the mount namespace for clients, if there is no view
   Fd image_places;
 
  private:

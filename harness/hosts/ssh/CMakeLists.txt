@@ -7,7 +7,7 @@ set(base ${PROJECT_SOURCE_DIR}/harness/base)
 add_executable(harness-agent agent_main.cc nf_tables.cc own_rules.cc ../agent/agent.cc ../agent/channel.cc
   ../agent/listeners.cc ../agent/network.cc ../agent/processes.cc
   ${base}/command.cc ${base}/signals.cc ${base}/subreaper.cc ${base}/process_tree.cc ${base}/subprocess.cc
-  ${base}/system_calls.cc)
+  ${base}/system_calls.cc ${base}/write_rules.cc)
 foreach(property COMPILE_OPTIONS LINK_OPTIONS)
   get_property(options TARGET harness-agent PROPERTY ${property})
   list(FILTER options EXCLUDE REGEX sanitize)

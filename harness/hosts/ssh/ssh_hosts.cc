@@ -5,10 +5,12 @@
 
 #include <algorithm>
 #include <fstream>
+#include <random>
 #include <set>
 #include <sstream>
 
 #include "harness/hosts/agent/network.h"
+#include "harness/hosts/guard/file_guard.h"
 #include "harness/hosts/ssh/proof.h"
 #include "harness/hosts/ssh/ssh_machine.h"
 
@@ -37,6 +39,8 @@ Status log_in(const SshOptions& options, size_t index, SshSite& made) {
       SshMachine::Options{host.name, made.label, options.logs, options.shipped, options.settings.lease});
   made.site.machine = made.machine = machine;
   made.site.shares_firewall = false;
+  if (const auto confined = options.may_change ? machine->confine_nodes(*options.may_change) : Status(); !confined)
+    return tl::unexpected(refusal_to_start(confined.error()));
   const auto clocks = machine->measure_clocks();
   if (!clocks) return tl::unexpected(clocks.error());
   made.clock_ahead = std::chrono::round<std::chrono::milliseconds>(clocks->wall);
@@ -44,6 +48,8 @@ Status log_in(const SshOptions& options, size_t index, SshSite& made) {
   const std::filesystem::path folder = machine->folder();
   host.ip = named.address.empty() ? made.facts.address : named.address;
   host.port = kSshNodePort;
+  std::random_device entropy;
+  host.password = fmt::format("{:08x}{:08x}{:08x}{:08x}", entropy(), entropy(), entropy(), entropy());
   host.directory = folder / host.name;
   host.changes = folder / (host.name + ".changes");
   host.log = options.logs / (host.name + ".log");

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
@@ -23,7 +24,9 @@ struct SshOptions {
   std::vector<std::filesystem::path> shipped = {};
   // Ask for root, which some faults need. Without root those faults are refused, but the hosts can still be used.
   bool wants_root = true;
-  ProcessLimits limits = {};                               // of each node
+  ProcessLimits limits = {};  // of each node
+  // The paths on the hosts that nodes may write besides the agent's folder. Nothing: they may write everywhere.
+  std::optional<std::vector<std::filesystem::path>> may_change = std::nullopt;
   std::function<void(const std::string&)> note = nullptr;  // receives warnings about hosts that are still usable
 };
 

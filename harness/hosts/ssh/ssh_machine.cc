@@ -78,6 +78,12 @@ Machine::Result<SshMachine::ClockOffsets> SshMachine::measure_clocks() {
   return best;
 }
 
+Machine::Result<void> SshMachine::confine_nodes(const std::vector<std::filesystem::path>& may_change) {
+  Message request = {"confine", options_.name};
+  request.insert(request.end(), may_change.begin(), may_change.end());
+  return link_->request(request).map([](const std::string&) {});
+}
+
 Machine::Result<std::set<std::string>> SshMachine::addresses() {
   return link_->request({"addresses", options_.name}).map([](const std::string& answer) {
     std::istringstream words(answer);

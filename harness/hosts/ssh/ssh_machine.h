@@ -59,6 +59,8 @@ class SshMachine : public Machine {
   };
   Result<ClockOffsets> measure_clocks();
 
+  Result<void> confine_nodes(const std::vector<std::filesystem::path>& may_change);  // see agent/agent.h
+
   // ---- The functions of agent/network.h, on the host.
   Result<std::set<std::string>> addresses();
   Result<void> listen(const std::string& address, uint16_t port);

@@ -209,6 +209,7 @@ Map Clients::operation_fields(const workloads::Operation& operation, size_t node
 
 void Clients::begin(Worker& worker, workloads::Operation operation, size_t node, std::optional<uint64_t> epoch) {
   system_.adapt(operation);
+  if (system_.traits().speaks_http) cut_answers_.note_sent(operation);
   Event event;
   event.type = EventType::kInvoke;
   event.process = worker.process;
@@ -259,9 +260,9 @@ void Clients::send(Worker& worker) {
     if (outcome.garbled) {
       if (auto end = system_.on_garbled(worker.open->operation, outcome.why)) return finish(worker, *end);
     }
-    if (!may_be_cut(worker, outcome.reply)) return answered(worker, outcome);
-    answered(worker,
-             {.reply = {}, .loss = Script::Loss::kNoAnswer, .why = "the node was killed while it was replying"});
+    const std::string_view why = why_cut(worker, outcome.reply);
+    if (why.empty()) return answered(worker, outcome);
+    answered(worker, {.reply = {}, .loss = Script::Loss::kNoAnswer, .why = std::string(why)});
   };
   if (std::exchange(worker.under_way, false)) return connection->await_behind(timeout, done);
   if (worker.behind && open.attempts.empty()) {
@@ -274,9 +275,14 @@ void Clients::send(Worker& worker) {
   connection->send(request, timeout, done);
 }
 
-bool Clients::may_be_cut(const Worker& worker, const Reply& reply) const {
-  return reply.ends_with_connection && options_.killed_since &&
-         options_.killed_since(hosts_[worker.open->node()].name, worker.open->began);
+std::string_view Clients::why_cut(const Worker& worker, const Reply& reply) {
+  if (!reply.ends_with_connection) return "";
+  if (options_.killed_since && options_.killed_since(hosts_[worker.open->node()].name, worker.open->began))
+    return "the node was killed while it was replying";
+  const bool has_value = reply.integer / 100 == 2;  // by its status
+  return has_value && cut_answers_.may_be_cut(worker.open->operation, reply.text)
+             ? "the response has no Content-Length, and may be the beginning of a longer value"
+             : "";
 }
 
 void Clients::answered(Worker& worker, const Connection::Outcome& outcome) {

@@ -16,6 +16,7 @@
 #include "harness/base/loop.h"
 #include "harness/run/base/recorder.h"
 #include "harness/run/base/roster.h"
+#include "harness/run/clients/cut_answers.h"
 #include "harness/run/clients/final_reads.h"
 #include "harness/run/clients/operations.h"
 #include "harness/run/clients/routes.h"
@@ -104,7 +105,7 @@ class Clients {
   // the routing table that chose the node.
   void begin(Worker& worker, workloads::Operation operation, size_t node, std::optional<uint64_t> epoch = {});
   void send(Worker& worker);
-  bool may_be_cut(const Worker& worker, const Reply& reply) const;
+  std::string_view why_cut(const Worker& worker, const Reply& reply);  // empty if the reply is whole
   void answered(Worker& worker, const Connection::Outcome& outcome);
   void follow(Worker& worker, const std::string& redirect);
   void another_attempt(Worker& worker);
@@ -141,6 +142,7 @@ class Clients {
   int64_t open_ = 0;
   int64_t waiting_ = 0;  // workers whose timer is armed to send an operation
   Counts counts_;
+  CutAnswers cut_answers_;
   SteadyClock::time_point first_sent_;
 };
 

@@ -8,6 +8,8 @@
 namespace harness {
 namespace {
 
+constexpr char kIntegrityPasses[] = "the integrity check passes";
+
 void shut_all_down(RunContext& run) {
   std::vector<std::string> nodes;
   for (const Host& host : run.environment.hosts.hosts()) nodes.push_back(host.name);
@@ -19,7 +21,6 @@ void shut_all_down(RunContext& run) {
 
 checkers::Assertion integrity_of(RunContext& run, const std::string& node, const std::vector<std::string>& argv) {
   using enum checkers::Assertion::State;
-  constexpr char kName[] = "the integrity check passes";
   constexpr int kNotExecutable = 126, kNotFound = 127;
   constexpr size_t kMaxOutput = 2'000;
   std::optional<Hosts::Status> result;
@@ -27,9 +28,9 @@ checkers::Assertion integrity_of(RunContext& run, const std::string& node, const
                           [&result](const Hosts::Status& status) { result = status; });
   command.do_not_repeat();
   run.loop.run_until([&result] { return result.has_value(); });
-  if (*result) return {kName, kReached, node};
+  if (*result) return {kIntegrityPasses, kReached, node};
   const auto& end = command.last_end();
-  return {kName, end && end->code != kNotExecutable && end->code != kNotFound ? kFailed : kUndecided, node,
+  return {kIntegrityPasses, end && end->code != kNotExecutable && end->code != kNotFound ? kFailed : kUndecided, node,
           result->error().substr(0, kMaxOutput)};
 }
 
@@ -38,8 +39,12 @@ checkers::Assertion integrity_of(RunContext& run, const std::string& node, const
 void check_integrity(RunContext& run) {
   const Traits::Integrity when = run.system.traits().integrity;
   if (when == Traits::Integrity::kNone) return;
-  if (when == Traits::Integrity::kStopped && (run.settings.keep_running || !run.settings.ssh.hosts.empty()))
-    return run.display.note("[integrity] is left out: it needs stopped nodes on this machine");
+  if (when == Traits::Integrity::kStopped && (run.settings.keep_running || !run.settings.ssh.hosts.empty())) {
+    const checkers::Assertion skipped{kIntegrityPasses, checkers::Assertion::State::kUndecided, "",
+                                      R"(with --hosts or --keep-running it needs node = "running")"};
+    run.recorder.add(nemesis_record(checkers::kAssertionRecord, skipped.to_value()));
+    return;
+  }
   run.display.show("integrity check");
   if (when == Traits::Integrity::kStopped) shut_all_down(run);
   const std::vector<Host>& hosts = run.environment.hosts.hosts();

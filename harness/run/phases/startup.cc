@@ -80,6 +80,7 @@ std::vector<std::string> Startup::first_command(size_t node) {
   run_.environment.hosts.prepare_upgrade(hosts[node].name, command);
   if (settings.upgrade_from.empty()) return run_.system.launch(settings.cluster, hosts, node).old_node;
   hosts[node].changes.clear();
+  hosts[node].password.clear();  // a released node has no flag for it
   command = run_.system.launch(settings.cluster, hosts, node).node;
   command.front() = std::filesystem::absolute(settings.upgrade_from).string();
   return command;

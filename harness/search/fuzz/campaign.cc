@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "harness/base/signals.h"
-#include "harness/hosts/guard/file_guard.h"
 #include "harness/search/fuzz/causes.h"
 #include "harness/search/fuzz/finding.h"
 #include "harness/search/fuzz/memory.h"
@@ -44,9 +43,8 @@ int search_seeds(const CampaignSettings& settings, const SearchStrategy& strateg
   const auto send = [&report](const SeedReport& each) { report(to_value(each)); };
   for (uint64_t seed = first; is_in_range(seed, settings); seed += static_cast<uint64_t>(settings.jobs)) {
     send({seed, SeedReport::Stage::kBegun});
-    SeedReport ended =
+    const SeedReport ended =
         run_seed(settings.frame, strategy, seed, origin, seed == settings.first_seed, earlier, seen, send);
-    if (strategy.learns()) ended.kept_files = FileGuard::kept_files();
     send(ended);
     if (ended.stage == SeedReport::Stage::kInterrupted || strategy.learns()) break;
   }
@@ -154,7 +152,6 @@ class SeedSearch {
     Job& job = jobs_.at(event.child);
     if (event.ended) return worker_exited(std::exchange(job, {}), *event.ended);
     const SeedReport report = seed_report_in(event.report);
-    FileGuard::count_as_kept(report.kept_files);
     job.seed = report.seed;
     job.playing = report.stage == kBegun || report.stage == kNaming;
     if (report.stage != kInterrupted)

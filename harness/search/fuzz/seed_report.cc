@@ -87,8 +87,7 @@ constexpr std::pair<const char*, std::vector<std::string> SeedReport::*> kListsO
     {"crashes", &SeedReport::crashes},
     {"needed_faults", &SeedReport::needed_faults},
     {"removal", &SeedReport::protected_from_removal},
-    {"change", &SeedReport::protected_from_change},
-    {"kept", &SeedReport::kept_files}};
+    {"change", &SeedReport::protected_from_change}};
 
 }  // namespace
 

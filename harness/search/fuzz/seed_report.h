@@ -47,7 +47,6 @@ struct SeedReport {
   std::vector<std::string> injected = {};                                            // injected_nemeses()
   std::vector<std::string> reached = {};                                             // combinations (combinations.h)
   std::vector<std::string> protected_from_removal = {}, protected_from_change = {};  // session/protection.h
-  std::vector<std::string> kept_files = {};  // FileGuard::kept_files(), if the worker ends after this seed
 };
 
 // What a worker knows of the failures of other seeds.

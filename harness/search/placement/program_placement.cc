@@ -1,6 +1,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/base/json_program.h"
+#include "harness/hosts/guard/guarded_programs.h"
 #include "harness/search/placement/placement.h"
 
 namespace harness {
@@ -14,10 +15,11 @@ constexpr size_t kKeysAtOnce = 100;  // keys per request; few enough to fit in a
 }  // namespace
 
 tl::expected<Placement, std::string> make_program_placement(const Names& argv, std::chrono::milliseconds timeout) {
-  auto started = LineProgram::start(argv, timeout);
+  const auto guarded = std::make_shared<GuardedPrograms>();
+  auto started = guarded->start(argv, timeout, {});
   if (!started) return tl::unexpected(started.error());
   const std::shared_ptr<LineProgram> program = std::move(*started);
-  return [program](const Names& members, const Names& keys) -> tl::expected<std::vector<Names>, std::string> {
+  return [guarded, program](const Names& members, const Names& keys) -> tl::expected<std::vector<Names>, std::string> {
     std::vector<Names> all;
     for (size_t begin = 0; begin < keys.size(); begin += kKeysAtOnce) {
       const Names some(keys.begin() + static_cast<std::ptrdiff_t>(begin),

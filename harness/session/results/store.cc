@@ -19,9 +19,10 @@ std::string reason(const fs::path& path, const std::error_code& error) {
 }
 
 // Points the link `name` to `target` in one step, so that readers always find a link. Errors are ignored, because a
-// run does not need the link.
+// run does not need the link. A file of that name is the user's, and stays.
 void point_link(const fs::path& store, const std::string& name, const fs::path& target) {
   std::error_code ignored;
+  if (const auto old = fs::symlink_status(store / name, ignored); fs::exists(old) && !fs::is_symlink(old)) return;
   fs::path fresh = store / fmt::format(".latest.{}", getpid());
   fs::remove(fresh, ignored);
   fs::create_directory_symlink(target, fresh, ignored);

@@ -18,7 +18,8 @@ checkers::Map quorums_in_init(const RunSettings& settings) {
   return {{"n", c.replicas}, {"r", c.read_quorum}, {"w", c.write_quorum}, {"sloppy", c.mode() == Mode::kSloppy}};
 }
 
-maelstrom::Cluster::Setup programs_setup(const RunSettings& settings, const std::filesystem::path& logs) {
+maelstrom::Cluster::Setup programs_setup(const RunSettings& settings, const std::filesystem::path& logs,
+                                         const FileGuard& guard) {
   const ProgramSettings& rules = settings.programs;
   return {.names = node_names(settings.nodes + settings.cluster.spares, rules.first_node),
           .seed = settings.cluster.seed,
@@ -29,7 +30,8 @@ maelstrom::Cluster::Setup programs_setup(const RunSettings& settings, const std:
           .limits = settings.cluster.limits,
           .topology = rules.topology.empty() ? "total" : rules.topology,
           .delay = sim::world_setup(settings).network.delay,
-          .init = quorums_in_init(settings)};
+          .init = quorums_in_init(settings),
+          .enclosure = guard.enclosure()};
 }
 
 // Records how many messages were sent, and how many were allowed (checkers/cluster/messages.h).
@@ -50,15 +52,17 @@ checkers::Event messages_record(const maelstrom::Cluster& cluster, const Program
 
 class MaelstromTestbed : public SimulatedTestbed {
  public:
-  MaelstromTestbed(const RunSettings& settings, const std::filesystem::path& logs)
+  MaelstromTestbed(const RunSettings& settings, const std::filesystem::path& logs, FileGuard guard)
       : settings_(settings.programs),
-        cluster_(programs_setup(settings, logs)),
+        guard_(std::move(guard)),
+        cluster_(programs_setup(settings, logs, guard_)),
         simulation_(cluster_.simulate(sim::world_setup(settings))) {}
 
   std::optional<std::string> last_words(const std::string& node) override { return cluster_.last_words(node); }
   std::string_view refusal() const override { return cluster_.refusal(); }
   const std::vector<maelstrom::Said>* said() const override { return &cluster_.said(); }
   std::vector<checkers::Event> closing_events() override { return {messages_record(cluster_, settings_)}; }
+  const FileGuard& guard() const override { return guard_; }
   maelstrom::Cluster* programs() override { return &cluster_; }
   std::string malformed_answer() const override { return cluster_.answers.malformed(); }
   Work work() const override {
@@ -80,15 +84,16 @@ class MaelstromTestbed : public SimulatedTestbed {
   }
 
   const ProgramSettings& settings_;
+  const FileGuard guard_;
   maelstrom::Cluster cluster_;
   const std::unique_ptr<sim::Simulation> simulation_;
 };
 
 }  // namespace
 
-std::unique_ptr<SimulatedTestbed> make_maelstrom_testbed(const RunSettings& settings,
-                                                         const std::filesystem::path& logs) {
-  return std::make_unique<MaelstromTestbed>(settings, logs);
+std::unique_ptr<SimulatedTestbed> make_maelstrom_testbed(const RunSettings& settings, const std::filesystem::path& logs,
+                                                         FileGuard guard) {
+  return std::make_unique<MaelstromTestbed>(settings, logs, std::move(guard));
 }
 
 }  // namespace harness

@@ -12,7 +12,7 @@ namespace harness {
 
 // The programs write their standard error to the folder `logs`. If `logs` is empty, that output is not kept. `settings`
 // must outlive the testbed.
-std::unique_ptr<SimulatedTestbed> make_maelstrom_testbed(const RunSettings& settings,
-                                                         const std::filesystem::path& logs);
+std::unique_ptr<SimulatedTestbed> make_maelstrom_testbed(const RunSettings& settings, const std::filesystem::path& logs,
+                                                         FileGuard guard);
 
 }  // namespace harness

@@ -113,6 +113,7 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
   tl::expected<std::unique_ptr<RealHosts>, std::string> hosts;
   const LocalHosts* on_this_machine = nullptr;
   std::filesystem::path assertions;
+  FileGuard guard_of_clients;
   if (settings.ssh.hosts.empty()) {
     auto other = other_folder_for_data(directory, note);
     if (!other) return tl::unexpected(other.error());
@@ -120,6 +121,8 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
     if (!system.traits().folder.empty()) assertions = create_assertions_folder(directory);
     std::optional<GuardScope> with_outputs = plan;
     if (with_outputs && !assertions.empty()) with_outputs->outputs = {assertions};
+    if (with_outputs && system.traits().folder.empty())  // built-in nodes write their change logs there
+      with_outputs->outputs = {canonical(disks ? disks->path() : directory)};
     auto local = LocalHosts::create({.count = settings.nodes + settings.cluster.spares,
                                      .directory = directory,
                                      .limits = settings.cluster.limits,
@@ -129,13 +132,19 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
     if (local) on_this_machine = local->get();
     hosts = std::move(local);
   } else {
+    auto guard = FileGuard::create(plan);
+    if (!guard) return tl::unexpected(RunError{kBadArguments, guard.error()});
+    guard_of_clients = std::move(*guard);
     SshOptions options = ssh_options(settings, directory);
+    if (plan)
+      options.may_change =
+          with_paths_that_may_change(system.traits().folder.empty() ? GuardScope::Paths() : system.traits().may_change);
     options.note = note;
     hosts = connect_hosts(options);
   }
   if (!hosts) {
-    // Other local runs can fall back on loopback, but a machine may well refuse what images need.
-    const bool is_refusal = !settings.ssh.hosts.empty() || system.traits().images;
+    // Other local runs can fall back on loopback, but a machine may well refuse what images and guards need.
+    const bool is_refusal = !settings.ssh.hosts.empty() || plan || system.traits().images;
     return tl::unexpected(RunError{is_refusal ? kBadArguments : kHarnessFailed, hosts.error()});
   }
   if (!settings.disk_rules.empty()) (*hosts)->set_disk_rules(settings.disk_rules);
@@ -148,9 +157,11 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
     testbed->guard_ = &on_this_machine->guard();
     testbed->image_places_ = on_this_machine->image_places();
     for (const Host& host : on_this_machine->hosts()) testbed->data_folders_.push_back(host.directory);
-    testbed->loop_.start_programs_in(on_this_machine->mounts_of_clients());
+    testbed->loop_.start_programs_in(on_this_machine->enclosure_of_clients());
   } else if (plan) {
-    testbed->no_guard_ = FileGuard::unavailable("they run on ssh hosts");
+    testbed->own_guard_ = std::move(guard_of_clients);
+    testbed->loop_.start_programs_in(testbed->own_guard_.enclosure());
+    testbed->is_confined_on_hosts_ = true;
   }
   return testbed;
 }

@@ -31,6 +31,9 @@ class RealTestbed : public Testbed {
   void after_phases() override { keep_change_logs(); }
   void stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) override;
   const FileGuard& guard() const override { return *guard_; }
+  std::string why_read_only() const override {
+    return is_confined_on_hosts_ ? "the nodes ran on ssh hosts" : guard_->why_read_only();
+  }
   Machine* machine_of(const std::string& node) const override;
   std::vector<Listening> listening(const std::string& node) const override;
 
@@ -42,7 +45,8 @@ class RealTestbed : public Testbed {
   std::unique_ptr<Scratch> disks_;  // null unless the results folder cannot hold the nodes' data
   std::unique_ptr<Hosts> hosts_;
   const RealHosts* real_hosts_ = nullptr;  // the same, unless they are a test's
-  const FileGuard* guard_ = &no_guard_;    // that of local hosts
+  const FileGuard* guard_ = &own_guard_;   // that of local hosts, or else that of the clients
+  bool is_confined_on_hosts_ = false;
   EventLoop loop_;
   std::unique_ptr<Connector> connector_;
   HostsThread worker_;

@@ -107,10 +107,7 @@ tl::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSe
       .images = system.traits().images ? *system.traits().images : ImageSetup()};
   std::error_code ignored;  // a folder that is missing is noticed when its files are opened
   std::filesystem::create_directory(setup.logs, ignored);
-  // What a store leaves in /tmp or in the home folder would change its next seed.
-  std::optional<GuardScope> forgetful = plan;
-  if (forgetful) forgetful->kept = {std::filesystem::canonical(system.traits().folder, ignored), plan->results};
-  auto sandbox = servers::Sandbox::create(setup.names, forgetful, setup.images);
+  auto sandbox = servers::Sandbox::create(setup.names, plan, setup.images);
   if (!sandbox) return tl::unexpected(RunError{kBadArguments, "--sim: " + sandbox.error()});
   return std::make_unique<ServerTestbed>(settings, system, std::move(*sandbox), std::move(setup), std::move(scratch));
 }

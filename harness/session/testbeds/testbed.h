@@ -79,7 +79,8 @@ class Testbed {
   virtual void inspect(servers::Inspector& /*inspector*/) {}
 
   // What protects the machine's files from the nodes, and the paths that it has protected so far.
-  virtual const FileGuard& guard() const { return no_guard_; }
+  virtual const FileGuard& guard() const { return own_guard_; }
+  virtual std::string why_read_only() const { return guard().why_read_only(); }
   virtual std::vector<ProtectedPath> protected_paths() const { return guard().protected_paths(); }
 
   // The harness's path to the root folders of programs that run from images (harness/hosts/images/roots.h).
@@ -123,7 +124,7 @@ class Testbed {
   std::filesystem::path assertions_, image_places_;
   std::vector<std::filesystem::path> data_folders_;
   std::ofstream trace_;
-  FileGuard no_guard_;
+  FileGuard own_guard_;
 };
 
 }  // namespace harness

@@ -24,6 +24,7 @@ Program::~Program() {
 tl::expected<void, std::string> Program::start(const std::vector<std::string>& argv, Subprocess::Options options,
                                                uint64_t seed) {
   if (!kernel_.world.refusal().empty()) return tl::unexpected(kernel_.world.refusal());
+  if (const FileGuard& guard = kernel_.sandbox.guard(); !guard.has_view()) options.enclosure = guard.enclosure();
   options.before_exec = [this] { return kernel_.sandbox.enter(kernel_.host); };
   auto started = vtime::Supervisor::start(argv, options, seed, &kernel_);
   if (!started) {

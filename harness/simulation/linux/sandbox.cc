@@ -142,7 +142,6 @@ tl::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string
   if (const Told disks = hear(ends->ours); !disks) return tl::unexpected(disks.error());
 
   Sandbox sandbox;
-  sandbox.guard_ = view ? FileGuard::adopt(id, *view, *scope) : FileGuard::unavailable(view.error());
   for (const std::string_view kind : {"user", "mnt", "net", "ipc"}) {
     if (kind == "user" && !rootless) continue;
     const std::string file = fmt::format("/proc/{}/ns/{}", id, kind);
@@ -156,6 +155,12 @@ tl::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string
   for (const std::string& host : hosts) sandbox.host_names_.push_back(images.names_of(host).front());
   sandbox.working_directory_ = std::filesystem::current_path();
   sandbox.folder_ = open_to_read(fmt::format("/proc/{}/root{}", id, kFolder).c_str());
+  if (scope) {
+    auto guard = view ? FileGuard::adopt(id, *view, *scope)
+                      : FileGuard::read_only(*scope, {sandbox.own_path(".")}, view.error());
+    if (!guard) return tl::unexpected(guard.error());
+    sandbox.guard_ = std::move(*guard);
+  }
   for (const int type : {SOCK_STREAM, SOCK_SEQPACKET}) {
     Door& door = sandbox.doors_[type];
     door.listener = Fd(::socket(AF_UNIX, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
@@ -191,7 +196,7 @@ std::string Sandbox::show(const std::map<std::string, std::string>& files) const
 
 bool Sandbox::enter(std::optional<size_t> host) const {
   if (!std::ranges::all_of(namespaces_, [](const Fd& each) { return ::setns(each.get(), 0) == 0; })) return false;
-  if (host && guard_ && ::setns(guard_.view().of_nodes[*host].mounts.get(), CLONE_NEWNS) != 0) return false;
+  if (host && guard_.has_view() && ::setns(guard_.view().of_nodes[*host].mounts.get(), CLONE_NEWNS) != 0) return false;
   if ((host && ::setns(networks_[*host].get(), CLONE_NEWNET) != 0) || !forbid_signals_to_init()) return false;
   if (host) take_host_name(host_names_[*host]);  // if the machine refuses, a run can still do without
   (void)!::chdir(working_directory_.c_str());    // else it is /
@@ -203,7 +208,8 @@ bool Sandbox::enter(std::optional<size_t> host) const {
 }
 
 std::filesystem::path Sandbox::disk_of(size_t host, const std::string& name) const {
-  return fmt::format("/proc/self/fd/{}/{}", (guard_ ? guard_.view().of_nodes[host].above : folder_).get(), name);
+  return fmt::format("/proc/self/fd/{}/{}", (guard_.has_view() ? guard_.view().of_nodes[host].above : folder_).get(),
+                     name);
 }
 
 std::filesystem::path Sandbox::own_path(const std::string& name) const {

@@ -182,7 +182,7 @@ bool ServerHosts::note_withheld(const std::string& name, const std::string& what
 
 void ServerHosts::note_removal(const std::string& path) {
   const auto is_on_disk = [&path](const Host& host) { return is_within(path, host.directory.parent_path()); };
-  if (guard() && std::ranges::any_of(hosts_, is_on_disk)) refused_removals_.insert(path);
+  if (guard().has_view() && std::ranges::any_of(hosts_, is_on_disk)) refused_removals_.insert(path);
 }
 
 std::vector<std::filesystem::path> ServerHosts::data_folders() const {

@@ -218,7 +218,8 @@ void Node::start(Effects& effects) {
   NodeProcess::Options options{
       .environment = {fmt::format("PYTHONHASHSEED={}", hash_seed), fmt::format("SEED={}", setup.seed)},
       .log = log(),
-      .limits = setup.limits};
+      .limits = setup.limits,
+      .enclosure = setup.enclosure};
   if (cluster_.pace().supervises()) options.supervisor_seed = cluster_.seed_of_next_life(number_);
   auto process = NodeProcess::start(command_, options);
   if (!process) {

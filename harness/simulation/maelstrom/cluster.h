@@ -40,6 +40,7 @@ class Cluster {
     std::string topology = "total";
     sim::Delay delay = {};    // the delay of messages to and from services
     checkers::Map init = {};  // further fields of the message `init`
+    Enclosure enclosure = {};
   };
   explicit Cluster(Setup setup);
   Cluster(const Cluster&) = delete;

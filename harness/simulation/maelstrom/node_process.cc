@@ -46,7 +46,8 @@ tl::expected<std::unique_ptr<NodeProcess>, std::string> NodeProcess::start(const
                                     .output = output,
                                     .errors = node->errors_.get(),
                                     .environment = options.environment,
-                                    .limits = options.limits};
+                                    .limits = options.limits,
+                                    .enclosure = options.enclosure};
     if (!options.supervisor_seed) return Subprocess::start(command, place);
     auto started = vtime::Supervisor::start(command, place, *options.supervisor_seed);
     if (!started) return tl::make_unexpected(started.error());

@@ -26,6 +26,7 @@ class NodeProcess {
     std::vector<std::string> environment = {};  // "NAME=value", added to the environment of the harness
     std::filesystem::path log = {};             // the file that standard error is appended to; empty: keep it in memory
     ProcessLimits limits = {};
+    Enclosure enclosure = {};
     // If set, the program runs under the virtual-time supervisor with this seed. It then executes only during
     // run_until_rest().
     std::optional<uint64_t> supervisor_seed = {};

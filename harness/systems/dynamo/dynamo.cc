@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/base/checks.h"
+#include "harness/systems/client.h"
 #include "harness/systems/dynamo/bugs.h"
 #include "harness/systems/dynamo/dynamo_admin.h"
 #include "harness/systems/dynamo/dynamo_inspector.h"
@@ -98,12 +99,25 @@ std::vector<std::string> node_command(const std::filesystem::path& program, cons
   if (!own.experiment.empty()) flag("--experiment", own.experiment);
   flag("--request-timeout", std::to_string(settings.request_timeout.count()));
   argv.emplace_back("--debug-commands");  // the harness needs DEBUG DUMP to read the replicas
+  if (!host.password.empty()) flag("--debug-password", host.password);
   if (!host.changes.empty()) flag("--change-log", host.changes.string());
   if (!own.bug.empty()) flag("--bug", std::string(bug_behind(own.bug)));
   if (!own.plugin_file.empty()) flag("--mend", own.plugin_file);
   if (own.rare_paths != 0) flag("--rare-paths", std::to_string(own.rare_paths));
   return argv;
 }
+
+// Logs in where a node asks for a password before it accepts DEBUG.
+class DynamoConnector : public SocketConnector {
+ public:
+  using SocketConnector::SocketConnector;
+  std::unique_ptr<Connection> connect(const Host& host, const std::vector<Request>& greeting,
+                                      uint64_t client) override {
+    std::vector<Request> first = greeting;
+    if (!host.password.empty()) first.push_back({"AUTH", "default", host.password});
+    return SocketConnector::connect(host, first, client);
+  }
+};
 
 class Dynamo : public System {
  public:
@@ -122,6 +136,10 @@ class Dynamo : public System {
     return commands;
   }
 
+  std::unique_ptr<Connector> connector(Io& io, const std::vector<Host>& /*hosts*/,
+                                       const ClusterSettings& /*settings*/) const override {
+    return std::make_unique<DynamoConnector>(io);
+  }
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override {
     return dynamo_script(operation);
   }

@@ -77,7 +77,6 @@ Traits maelstrom_traits() {
   traits.diskless = "a node without --storage disk";
   traits.has_leader = true;
   traits.max_outage = std::chrono::milliseconds::max();
-  traits.may_change = {"/"};  // as in Maelstrom, no files are protected from the nodes
   traits.settings.replicas = traits.nodes;
   traits.settings.rules = &kRules;
   traits.settings.plain = true;

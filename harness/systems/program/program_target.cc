@@ -135,6 +135,7 @@ Traits traits_of(const TargetFile& target) {
   traits.max_outage = seconds(target.max_outage_seconds);
   traits.survives_wrong_clocks = target.survives_wrong_clocks;
   traits.folder = target.file.parent_path();
+  traits.speaks_http = target.requests.protocol == Protocol::kHttp;
   traits.may_change = target.may_change;
   traits.workload_program = target.workload;
   traits.model_program = target.model;

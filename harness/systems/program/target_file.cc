@@ -38,6 +38,10 @@ std::vector<std::string_view> workloads_of_target_files() {
 // The value of the placeholder `name`, or nothing if there is no such placeholder.
 std::optional<std::string> value_of(const std::string& name, const Placeholders& known) {
   constexpr std::string_view kPeers = "peers", kUsual = "NAME=IP:PORT";
+  if (name.starts_with(kVariablePrefix)) {
+    const char* value = std::getenv(name.substr(kVariablePrefix.size()).c_str());
+    return value == nullptr ? std::nullopt : std::optional<std::string>(value);
+  }
   if (!known.peers.empty() && name.rfind(kPeers, 0) == 0) {
     if (name.size() > kPeers.size() && name[kPeers.size()] != ':') return std::nullopt;
     const std::string form = name == kPeers ? std::string(kUsual) : name.substr(kPeers.size() + 1);
@@ -681,6 +685,10 @@ tl::expected<Words, std::string> fill_in(const Words& command, const Placeholder
       }
       const std::string name = word.substr(open + 1, close - open - 1);
       const std::optional<std::string> value = value_of(name, known);
+      if (!value && name.starts_with(kVariablePrefix)) {
+        return Problem(fmt::format("{{{}}} needs the variable {}, which is not set: export it in your shell", name,
+                                   name.substr(kVariablePrefix.size())));
+      }
       if (!value) return Problem(fmt::format("{{{}}} is not a placeholder: choose from {}", name, names_of(known)));
       out += word.substr(at, open - at) + *value;
       at = close + 1;

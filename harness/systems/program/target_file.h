@@ -117,6 +117,7 @@ struct Placeholders {
   std::vector<Peer> peers =
       {};  // {peers:TEMPLATE} fills in NAME, IP and PORT for each peer, and joins the results with commas
 };
+inline constexpr std::string_view kVariablePrefix = "env:";  // {env:NAME} is a variable of the user's shell
 // Returns `command` with its placeholders filled in. {{ stands for {. The error names an unknown placeholder.
 tl::expected<std::vector<std::string>, std::string> fill_in(const std::vector<std::string>& command,
                                                             const Placeholders& known);

@@ -23,6 +23,7 @@ target() {
 target '"./wrapper.sh"' '"sleep", "100"' >node.toml
 target '"sleep", "100"' '"./wrapper.sh"' >client.toml
 
+export DYNAMOCS_MAY_CHANGE=$work
 set -m  # a job in the background then has its own process group, and does not ignore SIGINT
 ends_all() {
   local signal

@@ -101,6 +101,7 @@ class Comparing(Simulated):
         """The player starts at a client's write, because only from then on does the disk log what is not synced."""
         (self.folder / "results").unlink(missing_ok=True)
         flags = self.store_that(f"os.path.exists('0') or os.system('{PLAYER} {PAUSE} <{self.folder}/calls >{self.folder}/results')")
+        self.change("nodes = 1", 'nodes = 1\nmay_change = ["."]')
         seconds = 2 + calls // 100
         self.carry_out(flags.replace("--time-limit 1s", f"--time-limit {seconds + 1}s"), f"@0s {WRITE}; @{seconds}s {WRITE}")
         return (self.folder / "results").read_text().splitlines()

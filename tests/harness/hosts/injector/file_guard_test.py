@@ -8,7 +8,6 @@ import signal
 import socket
 import sqlite3
 import subprocess
-import tempfile
 from contextlib import closing
 from pathlib import Path
 from typing import Any
@@ -181,8 +180,8 @@ class TestReal(Guarded):
     def test_a_stale_cache_of_python_is_no_change(self) -> None:
         self.make("__pycache__/a.cpython-311.pyc")
         self.store("echo new >__pycache__/a.cpython-311.pyc; touch new")
-        assert self.harness(VALID, self.flags()).endswith(f"copied to the machine: {self.folder}/new")
-        assert (self.folder / "new").exists()
+        assert f"the store wrote {self.folder}/new; that is saved in" in self.harness(VALID, self.flags())
+        assert self.saved("new").exists() and not self.saved("__pycache__").exists()
 
     def test_a_move_that_our_mounts_refuse_is_not_blamed_on_the_store(self) -> None:
         self.make("old/file")
@@ -212,7 +211,8 @@ class TestReal(Guarded):
             mount -i -t fuse -o fd=7,$options dead home && mount -i -t fuse -o fd=8,$options dead share || exit
             HOME=$PWD/home/me timeout -s KILL 60 setpriv --reuid {user} --regid {user} --clear-groups "$@"
             """
-        assert "not protected" not in self.harness(VALID, self.flags(), ("unshare", "-m", "sh", "-c", script, "sh"))
+        self.harness(VALID, self.flags(), ("unshare", "-m", "sh", "-c", script, "sh"))
+        assert "read_only" not in self.results()
 
     def test_the_folder_above_the_data_survives(self) -> None:
         mine = 'echo x >"$data/mine"; touch started; until [ -e wiped ]; do sleep 0.01; done'
@@ -233,26 +233,26 @@ class TestReal(Guarded):
         assert len(self.history()) > 10
         assert {Path(path).name for path in self.protected()} == {"history.jsonl"}
 
-    def test_new_files_are_shared_and_kept(self) -> None:
+    def test_new_files_are_shared_and_saved(self) -> None:
         self.make("old/file")
         unix = '/usr/bin/python3 -IS -c "import socket; s = socket.socket(socket.AF_UNIX); %s"'
         listen = unix % "s.bind('tmp/socket'); s.listen(); s.accept()[0].send(b'hi'); s.accept()"
         ask = unix % "s.connect('tmp/socket'); open('heard', 'wb').write(s.recv(2))"
         make = "mkdir -p old/new; echo made >old/new/file; chmod 750 old/new/file; ln -sf file old/new/link"
         self.store(f"{make}; truncate -s 1G sparse", sidecar=f"rm -f tmp/socket; exec {listen}", ready=ask)
-        assert f"{self.folder}/old/new/file" in self.harness(VALID, self.flags())
-        link, sparse = self.folder / "old/new/link", (self.folder / "sparse").stat()
+        assert f"{self.folder}/old/new" in self.harness(VALID, self.flags())
+        assert not any((self.folder / name).exists() for name in ("old/new", "sparse", "heard"))
+        link, sparse = self.saved("old/new/link"), self.saved("sparse").stat()
         assert (os.readlink(link), link.read_text(), link.stat().st_mode & 0o777) == ("file", "made\n", 0o750)
         assert (sparse.st_size, sparse.st_blocks) == (1 << 30, 0)
-        assert (self.folder / "heard").read_text() == "hi"
+        assert self.saved("heard").read_text() == "hi"
         assert self.protected() == {}
 
-    def test_a_simulated_run_leaves_nothing_outside_the_folder_of_its_target(self) -> None:
-        elsewhere = Path(self.resources.enter_context(tempfile.TemporaryDirectory(prefix="faults-test-")))
-        elsewhere.chmod(0o777)
-        self.store(f"touch {elsewhere}/left", ready=f"[ -e {elsewhere}/left ]")
+    def test_a_run_leaves_nothing_in_shared_memory(self) -> None:
+        left = Path("/dev/shm") / self.folder.name
+        self.store(f"touch {left}", ready=f"[ -e {left} ]")
         self.harness(VALID, self.flags())
-        assert (elsewhere / "left").exists() == (not self.simulated)
+        assert not left.exists()
 
     def test_a_socket_of_the_machine_is_reached(self) -> None:
         with socket.socket(socket.AF_UNIX) as service:
@@ -305,14 +305,10 @@ class TestCommands(Guarded):
         assert f"{self.folder}/removed" in (self.latest / "shrunk/results.json").read_text()
         self.assert_unchanged("removed")
 
-    def test_a_search_may_change_only_what_its_own_runs_have_made(self) -> None:
-        self.store("echo start >>starts")
-        search, starts = "fuzz --target store.toml --runs 2 --jobs 1 --seed 1 --nemesis pause", self.folder / "starts"
-        assert "tried to" not in self.harness(VALID, search)
-        written = starts.read_text()
-        assert written.count("start") >= 2
-        assert f"tried to change {starts}" in self.harness(VALID, search)
-        assert starts.read_text() == written
+    def test_no_seed_of_a_search_sees_the_files_of_another(self) -> None:
+        self.store('[ ! -e started ] || [ -e "$data/started" ]; touch started "$data/started"')
+        self.harness(VALID, "fuzz --target store.toml --runs 2 --jobs 1 --seed 1 --nemesis pause")
+        assert not (self.folder / "started").exists()
 
     def test_a_check_saves_what_it_wrote(self) -> None:
         self.make("db")
@@ -341,12 +337,21 @@ class TestCommands(Guarded):
             flags = self.flags(1).removesuffix(" --sim").replace("none", "power-loss --nemesis-interval 300ms")
             assert "EXDEV" in self.harness(UNKNOWN, flags)
 
-    def test_a_machine_without_the_means_says_so_first(self) -> None:
-        self.store("")
+    def test_without_overlays_a_refused_write_is_explained(self) -> None:
         forbid = ("unshare", "-r", "sh", "-c", 'echo 0 >/proc/sys/user/max_mnt_namespaces && exec "$@"', "sh")
-        output = self.harness(VALID, self.flags().removesuffix(" --sim"), forbid)
-        assert re.search(r"^files outside \{data\} are not protected", output)
-        assert "mount namespace" in self.results()["unprotected"]
+        flags = self.flags().removesuffix(" --sim")
+        self.store('touch "$TMPDIR/scratch" "$data/moved"; mv "$data/moved" "$TMPDIR"; echo more >>log')
+        assert "could write only in {data} and $TMPDIR" in self.harness(255, flags, forbid)
+        self.make("log")
+        self.harness(VALID, flags, ("env", "DYNAMOCS_MAY_CHANGE=missing:log", *forbid))
+        assert "mount namespace" in self.results()["read_only"]
+
+    def test_a_variable_of_the_shell_is_read_at_each_run(self) -> None:
+        self.store('[ "$PASSWORD" = "{x}" ]')
+        target = self.folder / "store.toml"
+        target.write_text(target.read_text().replace("[environment]", '[environment]\nPASSWORD = "{env:TEST_PASSWORD}"'))
+        assert "needs the variable TEST_PASSWORD" in self.harness(BAD_INPUT, self.flags())
+        self.harness(VALID, self.flags(), ("env", "TEST_PASSWORD={x}"))
 
     def test_bad_paths_are_refused(self) -> None:
         for paths, error in (('[""]', "empty"), ('["{data}"]', "not a placeholder"), ('"x"', "a list")):

@@ -375,7 +375,8 @@ class TestTargetFiles(Run):
         target = self.target('nodes = 1\nmay_change = ["."]', more=wait)
         self.kill_harness(target, "@0s begin wait n1", "begun", "begun", 3)
 
-    def test_a_member_is_replaced_and_the_heal_finishes_that(self) -> None:
+    def test_a_member_is_replaced_and_the_heal_finishes_that(self, monkeypatch) -> None:
+        monkeypatch.setenv("DYNAMOCS_MAY_CHANGE", str(self.folder))
         self.run_faults("@0s p0 register.write register:1 via n2; @0.5s kill n2; @0.5s begin replace n2")
         assert (self.folder / "commands").read_text() == "remove n2\nadd n2\n"
         assert "started as 2 with 0 keys and ['--join']" in self.log("n2")

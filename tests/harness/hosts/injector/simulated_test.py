@@ -348,6 +348,7 @@ class TestLimits(Simulated):
         self.target()
         assert "two runs sent the same" in self.harness(VALID, "target", "check", "--sim", "store.toml")
         self.store_that("pass", f"os.system('echo >>{self.folder}/starts'); time.sleep(os.stat('{self.folder}/starts').st_size)")
+        self.change("nodes = 1", 'nodes = 1\nmay_change = ["."]')
         assert re.search("differs .* s after the start", self.harness(BAD_INPUT, "target", "check", "--sim", "store.toml"))
 
 

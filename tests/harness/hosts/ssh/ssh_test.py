@@ -16,7 +16,7 @@ import pytest
 from cluster import NAMESPACES, NEEDED, Cluster, await_true, sh
 from support.opaque_store import write_opaque_target
 from support.plain_store import HTTP, TARGET, Daemon, store_command
-from support.programs import HARNESS, TREE, expect_exit, needs_program
+from support.programs import HARNESS, TREE, expect_exit, needs_faults, needs_program
 
 pytestmark = pytest.mark.isolated(*NAMESPACES[1:])
 
@@ -132,9 +132,10 @@ def test_links_get_bad_and_the_power_fails(lab: Lab) -> None:
 
 @on_hosts(1)
 @pytest.mark.parametrize("data, log, code", [("/var/tmp", "{data}", 2), ("{data}", "/var/tmp", 0)], ids=["data", "log"])
-def test_open_files_outside_the_data_folder_are_named(lab: Lab, data: str, log: str, code: int) -> None:
+def test_open_files_outside_the_data_folder_are_named(lab: Lab, monkeypatch, data: str, log: str, code: int) -> None:
     (lab.folder / "target").mkdir()
     write_opaque_target(lab.folder / "target", data, log)
+    monkeypatch.setenv("DYNAMOCS_MAY_CHANGE", "/var/tmp")
     (lab.folder / "cut.txt").write_text("# workload=register time-limit=2s\n# version=1\n"
                                         "@0.1s p0 register.write register:1 via n1\n@0.5s cut-power n1\n@0.6s restart n1\n")
     lab.finish(lab.start("run", *lab.flags(), "--target", "target/store.toml", "--schedule", "cut.txt"), code)
@@ -179,7 +180,6 @@ def test_the_files_that_a_target_names_are_copied(lab: Lab) -> None:
     target = TREE / "docs/examples/first-store/store.toml"
     output = lab.call(0, "target", "check", target, *lab.flags())
     assert "host db3 (n3): ready" in output and "works" in output
-    assert output.count("not protected from the nodes: they run on ssh hosts") == 1
     assert "dynamo works" in lab.call(0, "target", "check", "dynamo", *lab.flags())
 
 
@@ -368,6 +368,40 @@ def run_plain_store(lab: Lab, code: int, target: str, faults: str) -> None:
 
 
 @on_hosts(1, tier=pytest.mark.slow)
+@pytest.mark.parametrize("faults", ["", "@0.3s cut-power n1\n@0.4s restart n1"], ids=["plain", "faulty-disk"])
+def test_a_node_changes_no_file_of_its_host(lab: Lab, faults: str) -> None:
+    if faults:
+        needs_faults("disk")
+    orders = lab.folder / "db1/tmp/orders"  # the host's /var/tmp/orders
+    orders.mkdir()
+    orders.chmod(0o777)
+    (orders / "all").write_text("precious")
+    (orders / "all").chmod(0o666)
+    (lab.folder / "target").mkdir()
+    write_opaque_target(lab.folder / "target", "{data}", "{data}")
+    target = lab.folder / "target/store.toml"
+    damage = '"sh", "-c", "echo >/var/tmp/orders/all; rm -r /var/tmp/orders; exec \\"$@\\"", "sh", '
+    target.write_text(target.read_text().replace("command = [", "command = [" + damage, 1))
+    (lab.folder / "run.txt").write_text(f"# workload=register time-limit=1s\n@0.1s p0 register.write register:1 via n1\n{faults}\n")
+    lab.finish(lab.start("run", *lab.flags(), "--target", target, "--schedule", "run.txt"), (0, 2))
+    assert "Permission denied" in (lab.latest / "nodes/n1.log").read_text()
+    assert (orders / "all").read_text() == "precious"
+
+
+@on_hosts(3, tier=pytest.mark.slow)
+def test_a_built_in_node_accepts_no_debug_command_from_others(lab: Lab) -> None:
+    harness = lab.start("run", *lab.flags(), "--nemesis", "none", "--time-limit", "10m", "--rate", "5")
+    try:
+        await_true(lambda: lab.listens("db1", 7000), "the node listens")
+        said = subprocess.run(["redis-cli", "-h", lab.address("db1"), "-p", "7000"], text=True, capture_output=True,
+                              input="DEBUG STATS\nAUTH default guess\nDEBUG DUMP 0\nCONFIG GET debug*\n").stdout
+    finally:
+        harness.send_signal(signal.SIGINT)
+        harness.communicate()
+    assert said.count("DEBUG needs AUTH") == 2 and "debug-commands" in said and "debug-password\n(hidden)" in said
+
+
+@on_hosts(1, tier=pytest.mark.slow)
 def test_a_kill_misses_the_server_of_a_daemon_and_a_wrapped_server_has_time_to_stop(lab: Lab, resources) -> None:
     daemon = Daemon(lab.folder / "daemon")
     resources.callback(daemon.close)
@@ -395,7 +429,7 @@ def test_a_partition_misses_a_server_to_which_its_host_forwards(lab: Lab) -> Non
     for cut, missed in ("n2>n1", 0), ("n1>n2", 1):
         lab.on("db2", "iptables", "-t", "nat", "-F")
         # The nodes share no data, so the final reads differ.
-        run_plain_store(lab, 2 if missed else 1, f"node.command = {json.dumps(node)}", faults % cut)
+        run_plain_store(lab, 2 if missed else 1, f'may_change = ["/"]\nnode.command = {json.dumps(node)}', faults % cut)
         assert (lab.measured("missed_nodes"), lab.measured("dropped_packets")) == (missed, 0)
 
 

@@ -73,7 +73,8 @@ class Store:
         return "lines.txt"
 
     def finding(self, lines, **environment):
-        kept = self.harness("fuzz recheck --tries 1 --json", self.schedule(lines), expect=INVALID, **environment)
+        kept = self.harness("fuzz recheck --target mystore.toml --tries 1 --json", self.schedule(lines), expect=INVALID,
+                            **environment)
         return self.folder / kept.json["findings"][0]["folder"]
 
     def debug(self, *arguments, commands="", expect=VALID):

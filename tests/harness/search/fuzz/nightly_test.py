@@ -46,13 +46,13 @@ class Store:
     def replay(self, lines, expect, world="--sim"):
         header = "# target=mystore.toml seed=1 time-limit=2s concurrency=1\n"
         (self.folder / "lines.txt").write_text(header + lines.replace("; ", "\n"))
-        return self.harness(f"run {world} --schedule lines.txt --json", expect=expect)
+        return self.harness(f"run {world} --target mystore.toml --schedule lines.txt --json", expect=expect)
 
     def search(self, flags, expect):
         return self.harness(f"fuzz --target mystore.toml --jobs 1 --shrink-time 0s --json {flags}", expect=expect).json
 
     def recheck(self, path, expect):
-        return self.harness(f"fuzz recheck {path} --tries 8 --json", expect=expect).json["findings"][0]
+        return self.harness(f"fuzz recheck {path} --target mystore.toml --tries 8 --json", expect=expect).json["findings"][0]
 
 
 @pytest.fixture
@@ -269,14 +269,14 @@ def test_assertions_are_read_in_the_dialects_of_the_sdks(store):
     assert not notes_on_assertions(run)
 
 
-def test_assertions_that_may_be_lost_are_listed_as_not_tested(store):
+def test_assertions_that_may_be_lost_make_the_run_unknown(store):
     holds, fails = sdk_line("holds", "always", condition=True), sdk_line("fails", "always")
     assert not notes_on_assertions(with_sdk_output(store, holds, VALID))
-    [note] = notes_on_assertions(with_sdk_output(store, "", VALID))
+    [note] = notes_on_assertions(with_sdk_output(store, "", UNKNOWN))
     assert "left empty" in note and "flush" in note and "n1" in note
-    assert notes_on_assertions(store.harness("check store/latest --json")) == [note]
+    assert notes_on_assertions(store.harness("check store/latest --json", expect=UNKNOWN)) == [note]
     for lost in fails[:-9], fails.replace('"condition"', '"other"'), fails.replace("false", "maybe"):
-        [note] = notes_on_assertions(with_sdk_output(store, holds + lost, VALID))
+        [note] = notes_on_assertions(with_sdk_output(store, holds + lost, UNKNOWN))
         assert "cannot be read" in note and lost[:40] in note
     assert notes_on_assertions(with_sdk_output(store, holds[:50] + fails, INVALID))
 

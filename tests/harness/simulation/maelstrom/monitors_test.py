@@ -6,7 +6,7 @@ import shutil
 
 import pytest
 
-from support.programs import ANY_VERDICT, BAD_INPUT, INVALID, TREE, UNKNOWN
+from support.programs import BAD_INPUT, INVALID, TREE, UNKNOWN
 
 pytestmark = [pytest.mark.slow, pytest.mark.together]
 
@@ -70,10 +70,9 @@ for line in sys.stdin:
     assert results["assertions"]["details"]["unchecked"] == unchecked
 
 
-def test_the_programs_in_a_foreign_schedule_are_shown_before_they_run(harness, folder):
+def test_the_programs_in_a_foreign_schedule_are_refused_with_their_flags(harness, folder):
     (folder / "given.txt").write_text("# invariants='python3 one_leader.py' scenario='python3 mine.py leader_is_cut_off'\n")
-    shown = harness(f"{RUN} --schedule given.txt", expect=ANY_VERDICT).stderr.splitlines()[1:3]
-    assert [line.strip() for line in shown] == [INVARIANT, SCENARIO]
+    assert f"add: {INVARIANT} {SCENARIO}" in harness(f"{RUN} --schedule given.txt", expect=BAD_INPUT).text
 
 
 @pytest.mark.parametrize("flag, answer, named", [
