@@ -98,7 +98,6 @@ warm_sources(checkers
   collections/watch_feed.cc
   common/clocks.cc
   common/disturbances.cc
-  common/earlier_names.cc
   common/exemptions.cc
   common/explain.cc
   common/lag.cc

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "checkers/data_kind.h"
-#include "checkers/earlier_names.h"
 #include "checkers/history.h"
 
 namespace checkers {

@@ -63,10 +63,6 @@ class LostDisks {
   // True if the only losses are crashes that may undo the latest writes (may_lose_seconds).
   bool are_all_bounded() const;
 
-  // Earlier names of three gaps (gaps.def), for Result::leave_out().
-  static constexpr const char* kExcusedWrites = "acknowledged writes that nodes may have lost with their data";
-  static constexpr const char* kExcusedKeys = "keys on which nodes may differ since they lost their data";
-  static constexpr const char* kLateOperations = "operations after too many nodes had lost their data";
   // For Result::doubt().
   static constexpr const char* kAdvice =
       "more disks were lost than the store promises to survive, so keys written before that cannot be checked: lose "
@@ -118,10 +114,6 @@ struct CheckerInput {
   const OperationSweep sweep;
   const DataType data_type;  // the data type of the keys, as given by the caller or inferred from the operations
   const LostDisks lost_disks;
-
-  const CheckOptions& judging = options;  // earlier name
-  const Promises& terms = promises;       // earlier name
-  const DataType& subject = data_type;    // earlier name
 
   // How many operations ended after `time`; 0 without one.
   int64_t operations_after(std::optional<Nanos> time) const;

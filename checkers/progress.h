@@ -7,8 +7,6 @@
 #include <string>
 #include <string_view>
 
-#include "checkers/earlier_names.h"
-
 namespace checkers {
 
 class ProgressMeter {
@@ -39,7 +37,6 @@ class ProgressMeter {
   void report(size_t done) const {
     if (progress_) progress_(what_, done, of_);
   }
-  void tell(size_t done) const { report(done); }  // the earlier name of report()
   bool stopped() const { return stop_ && stop_(); }
 
  private:

@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "checkers/earlier_names.h"
 #include "checkers/history.h"
 #include "checkers/store_model.h"
 
@@ -62,10 +61,6 @@ struct Promises {
   Promise one_object;      // sets and counters: the same
   Promise isolation;       // transactions (append, txn-register): the isolation level holds
   Promise sessions;        // registers: the session guarantees hold
-
-  // Earlier names for parts of `store`.
-  bool declared = store.states_guarantees, black_box = store.has_target_file(), foreign = store.is_external();
-  bool opaque() const { return !store.shows_ids; }
 };
 
 }  // namespace checkers

@@ -157,7 +157,6 @@ struct Judgement {
   // Invalid if any result is invalid. Otherwise unknown if any result is unknown or none is valid. Otherwise valid.
   Verdict verdict = Verdict::kUnknown;
   std::vector<Result> results;
-  DataType subject;                                // the earlier name of data_type, and a copy of it
   std::vector<std::string> nemeses_left_out = {};  // as in TestInfo
   DataType data_type = {};
 };

@@ -2,8 +2,8 @@
 # every header that they include.
 # Expects the variables `source` (the repository) and `headers` (the destination).
 cmake_minimum_required(VERSION 3.25)
-set(open checkers/explain.h checkers/headway.h checkers/history_file.h checkers/operations.h checkers/subject.h
-  checkers/input.h checkers/judging.h checkers/progress.h checkers/trial.h checkers/verdict.h harness/reconcile/gtest.h)
+set(open checkers/explain.h checkers/history_file.h checkers/operations.h checkers/data_type.h
+  checkers/input.h checkers/check_options.h checkers/progress.h checkers/verdict.h harness/reconcile/gtest.h)
 set(done "")
 while(open)
   list(POP_FRONT open header)

@@ -45,7 +45,6 @@ Judgement conclude(const History& history, const CheckOptions& how, Draft draft)
   Judgement judgement;
   judgement.verdict = draft.overall();
   judgement.results = std::move(draft.results);
-  judgement.subject = draft.data_type;  // earlier name
   judgement.data_type = std::move(draft.data_type);
   judgement.nemeses_left_out = history.test.nemeses_left_out;
   return judgement;

@@ -232,6 +232,7 @@ class TargetCheck {
       for (const checkers::Event& event : recorder.settled().events) {
         if (event.type == checkers::EventType::kOk) done.insert(event.f);
         const std::string& error = event.fields["error"].string();
+        if (event.fields["undescribed"].boolean()) return trouble(kBadArguments, settings.workload + ": " + error);
         if (!error.empty())
           failures.emplace(event.f, fmt::format("{} replied: {}", event.fields["node"].string(), error));
       }

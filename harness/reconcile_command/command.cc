@@ -246,10 +246,7 @@ class ReconcileCommand {
 
   void print_unmatched_names(const std::vector<KindReport>& reports) {
     for (const std::string& line : options_.known) {
-      const auto fits_name = [&line](const std::string& name) { return reconcile::fits_pattern(line, name); };
-      const auto fits = [&fits_name](const reconcile::Finding& each) {
-        return fits_name(each.name) || std::ranges::any_of(each.former_names, fits_name);
-      };
+      const auto fits = [&line](const reconcile::Finding& each) { return reconcile::fits_pattern(line, each.name); };
       if (std::ranges::none_of(reports,
                                [&fits](const KindReport& each) { return std::ranges::any_of(each.findings, fits); }))
         terminal_.print_line("  - known, but not found: " + defused(line));

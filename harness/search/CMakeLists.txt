@@ -18,7 +18,6 @@ cold_sources(harness_search
   fuzz/campaign.cc
   fuzz/causes.cc
   fuzz/coverage.cc
-  fuzz/earlier_names.cc
   fuzz/episodes.cc
   fuzz/evidence.cc
   fuzz/finding.cc

@@ -59,8 +59,7 @@ std::string read(const toml::table& table, Exercise& exercise) {
     fields.text(name, *text);
     if (text->empty() && fields.error_so_far().empty()) return fmt::format("{} is missing", name);
   }
-  fields.one_of("kind", {"node", "merge", "placement", "plugin", "mend", "schedules", "answers"}, exercise.kind);
-  if (exercise.kind == "mend") exercise.kind = "plugin";  // its earlier name
+  fields.one_of("kind", {"node", "merge", "placement", "plugin", "schedules", "answers"}, exercise.kind);
   if (exercise.kind == "plugin") fields.one_of("role", kRoles, exercise.role);
   if (exercise.kind == "answers") fields.text("schedule", exercise.schedule);
   fields.text("essay", exercise.essay);

@@ -161,5 +161,3 @@ std::unique_ptr<Part> make(Node& node) {
 extern "C" const Plug kPlug;
 
 }  // namespace plugin
-
-namespace mend = plugin;  // its earlier name

@@ -3,7 +3,6 @@ add_executable(checkers_test
   collections/growing_set_test.cc
   collections/queue_test.cc
   corpus_test.cc
-  earlier_names_test.cc
   counter/counter_interval_test.cc
   counter/counter_property_test.cc
   counter/traceable_test.cc
@@ -50,7 +49,6 @@ add_executable(checkers_test
   collections/watch_test.cc
   collections/kafka_test.cc)
 # This file must see only the headers that it includes.
-set_source_files_properties(earlier_names_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_compile_definitions(checkers_test PRIVATE HISTORIES_DIR="${CMAKE_CURRENT_SOURCE_DIR}/histories"
   CORPUS_DIR="${CMAKE_CURRENT_SOURCE_DIR}/corpus")
 target_link_libraries(checkers_test PRIVATE checkers nlohmann_json::nlohmann_json rapidcheck rapidcheck_gtest GTest::gtest_main)

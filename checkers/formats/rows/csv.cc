@@ -22,6 +22,7 @@ struct CsvCursor {
   int64_t line = 1;
   std::vector<std::string> cells = {};
   std::vector<std::string_view> spaced = {};  // of each cell without quotes that has spaces around it, all its text
+  std::vector<bool> in_quotes = {};           // for each cell
   // Only for log lines, whose separator is a space: the names from --columns, then those from NAME=VALUE.
   std::vector<std::string> names = {};
   size_t plain_columns = 0;
@@ -54,6 +55,7 @@ struct CsvCursor {
     if (separator == ' ') return next_log_line().empty();
     cells.clear();
     spaced.clear();
+    in_quotes.clear();
     if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);  // of a file that was appended
     do {
       std::string& cell = cells.emplace_back();
@@ -68,6 +70,7 @@ struct CsvCursor {
       plain = plain.substr(0, plain.find_last_not_of(" \r") + 1);
       if (quoted && !plain.empty()) return false;
       cell += plain;
+      in_quotes.push_back(quoted);
       std::string_view whole(begin, text.data());
       if (whole.ends_with('\r')) whole.remove_suffix(1);
       spaced.push_back(quoted || whole == cell ? std::string_view() : whole);
@@ -193,11 +196,13 @@ std::string python_as_json(std::string_view text) {
   return json;
 }
 
+constexpr std::string_view kNullWords[] = {"null", "NULL", "nil",  "<nil>", "None", "NaN", "nan",
+                                           "NaT",  "NA",   "<NA>", "N/A",   "#N/A", "\\N"};
+bool is_null_word(std::string_view cell) { return std::ranges::count(kNullWords, cell) > 0; }
+
 // With `as_text`, a cell that looks like a number or a list stays a string.
 Value cell_value(std::string_view cell, bool as_text) {
-  constexpr std::string_view kNulls[] = {"",    "null", "NULL", "nil",  "<nil>", "None", "NaN",
-                                         "nan", "NaT",  "NA",   "<NA>", "N/A",   "#N/A", "\\N"};
-  if (std::ranges::find(kNulls, cell) != std::end(kNulls)) return {};
+  if (cell.empty() || is_null_word(cell)) return {};
   if (cell == "true" || cell == "True" || cell == "TRUE") return true;
   if (cell == "false" || cell == "False" || cell == "FALSE") return false;
   if (cell.find_first_not_of("-.0123456789") == std::string_view::npos) {
@@ -249,8 +254,32 @@ bool has_appends(const CsvHeader& header) {
   return false;
 }
 
+// The words such as NA that some put has written as its value: in quotes, or as the country NA in a file whose missing
+// inputs are empty. Each maps to whether it is a value even without quotes.
+using WrittenWords = std::map<std::string, bool, std::less<>>;
+WrittenWords null_words_that_are_written(const CsvHeader& header) {
+  const auto occurs = [&header](std::string_view word) {
+    return header.below.text.find(word == "NA" ? std::string(word) : fmt::format("\"{}\"", word)) != std::string::npos;
+  };
+  WrittenWords words;
+  if (std::ranges::none_of(kNullWords, occurs)) return words;
+  const size_t f = header.place(FieldRole::kOperation),
+               input = header.place(header.has(FieldRole::kInput) ? FieldRole::kInput : FieldRole::kValue);
+  bool has_empty = false, has_bare = false;
+  for (CsvCursor csv = header.below; !csv.text.empty() && csv.next();) {
+    if (std::max(f, input) >= csv.in_quotes.size()) continue;
+    const std::string& cell = csv.cells[input];
+    has_empty |= cell.empty() && !csv.cells[f].empty();
+    if (!is_null_word(cell) || key_value_verb(csv.cells[f]) != KeyValueVerb::kPut) continue;
+    if (csv.in_quotes[input]) words.emplace(cell, false);
+    has_bare |= cell == "NA" && !csv.in_quotes[input];
+  }
+  if (has_bare && has_empty) words["NA"] = true;
+  return words;
+}
+
 // Puts the values of the cells into header.row. Returns why the row is refused, or "".
-std::string fill_row(CsvHeader& header, CsvCursor& csv, bool appends, Repeats& repeats) {
+std::string fill_row(CsvHeader& header, CsvCursor& csv, bool appends, const WrittenWords& words, Repeats& repeats) {
   using enum FieldRole;
   const auto is_data = [&](size_t i) {
     return i < header.roles.size() && header.roles[i] >= kInput && header.roles[i] <= kNew;
@@ -286,6 +315,9 @@ std::string fill_row(CsvHeader& header, CsvCursor& csv, bool appends, Repeats& r
                                                            : cell_value(cell, true);
     } else if (role == kKey || role == kOperation) {
       value = repeats.text(cell);
+    } else if (const auto word = words.find(cell);
+               word != words.end() && is_data(i) && (word->second || csv.in_quotes[i])) {
+      value = cell;
     } else {
       if (is_data(i) && is_spoilt(cell, appends))
         return fmt::format("a spreadsheet or a data frame has turned a value into {}: save that column as text", cell);
@@ -321,6 +353,7 @@ std::optional<ReadError> add_csv_rows(RowTable& table, std::string_view text, co
   if (const std::string_view twice = name_twice(header->row); twice.data() != nullptr)
     return ReadError{header_line, 1, fmt::format("column \"{}\" appears twice", twice)};
   const bool appends = has_appends(*header);
+  const WrittenWords words = null_words_that_are_written(*header);
   Repeats repeats;
   ProgressMeter progress(how, "bytes read", text.size());
   for (CsvCursor csv = header->below; !csv.text.empty();) {
@@ -332,7 +365,7 @@ std::optional<ReadError> add_csv_rows(RowTable& table, std::string_view text, co
     if (!progress.advance(left - csv.text.size())) return refuse("interrupted while it was read");
     const bool blank = std::ranges::all_of(csv.cells, [](const std::string& cell) { return cell.empty(); });
     if (blank || csv.cells == header->below.cells) continue;
-    if (std::string why = fill_row(*header, csv, appends, repeats); !why.empty()) return refuse(std::move(why));
+    if (std::string why = fill_row(*header, csv, appends, words, repeats); !why.empty()) return refuse(std::move(why));
     for (auto& [name, value] : header->row) table.add(name, std::exchange(value, Value()));
     table.end_row(line);
   }

@@ -12,19 +12,40 @@ namespace {
 
 using Verb = std::optional<KeyValueVerb>;
 
-bool has_sign(const std::string& error, std::initializer_list<std::string_view> signs) {
-  const std::string text = folded(error);
-  return std::ranges::any_of(signs, [&](std::string_view sign) { return text.find(sign) != std::string::npos; });
+// True if a word of the error, or two in a row, are in `list`, whose entries have spaces around them.
+bool has_sign(std::string error, std::string_view list) {
+  std::ranges::replace_if(
+      error, [](char c) { return !is_letter(c) && !is_digit(c); }, ' ');
+  std::string before;
+  for (const std::string& word : words_in_name(error)) {
+    if (is_word_of(word, list) || is_word_of(before + word, list)) return true;
+    before = word;
+  }
+  return false;
 }
 
-bool was_not_served(const std::string& error) { return has_sign(error, {"refused", "rejected", "leader"}); }
+bool was_not_served(const std::string& error) {
+  return has_sign(error, " refused econnrefused rejected leader notleader ");
+}
 
 // An error about the cluster or the network says nothing about a key. Any other error may.
 bool is_about_service(const std::string& error) {
   return is_lost_answer(error) || was_not_served(error) ||
-         has_sign(error, {"connect", "network", "unreachable", "unavailable", "quorum", "overload", "busy"}) ||
-         std::ranges::any_of(words_in_name(error),
-                             [](const std::string& word) { return is_word_of(word, " 500 502 503 504 "); });
+         has_sign(error,
+                  " connect connecting connected disconnected connection network unreachable ehostunreach enetunreach "
+                  "unavailable clusterdown quorum overload overloaded busy 500 502 503 504 ");
+}
+
+// An error may quote the row's key or value, whose words say nothing about what has happened.
+std::string without_quote(std::string error, const std::string& quoted) {
+  const auto in_word = [&error](size_t at) {
+    return at < error.size() && (is_letter(error[at]) || is_digit(error[at]));
+  };
+  if (quoted == error || std::ranges::none_of(quoted, is_letter)) return error;
+  for (size_t at = error.find(quoted); at != std::string::npos; at = error.find(quoted, at + 1)) {
+    if (!in_word(at - 1) && !in_word(at + quoted.size())) error.replace(at, quoted.size(), "*");
+  }
+  return error;
 }
 
 // As "leveldb: not found", "404 Not Found" and "KeyError('x')" do.
@@ -75,7 +96,10 @@ std::optional<Meaning> outcome_named(const Value& status) {
 }
 
 bool is_lost_answer(const std::string& error) {
-  return has_sign(error, {"timeout", "timedout", "deadline", "reset", "closed", "eof", "cancel", "pipe"});
+  return has_sign(
+      error,
+      " timeout timedout etimedout deadline reset econnreset closed eof eoferror eofexception cancel canceled "
+      "cancelled pipe epipe ");
 }
 
 RowOutcomes::RowOutcomes(RowAccount& account) : account_(account), table_(*account.table) {
@@ -229,7 +253,7 @@ RowOutcomes::Outcome RowOutcomes::by_status(uint32_t column, const RowTable::Row
 }
 
 void RowOutcomes::add_error(uint32_t column, const Value& error, Verb verb, const std::string& key,
-                            Outcome& outcome) const {
+                            const std::string& written, Outcome& outcome) const {
   using enum Meaning;
   const RowTable::Column& about = table_.columns()[column];
   const bool flag = is_flag(about);
@@ -241,7 +265,8 @@ void RowOutcomes::add_error(uint32_t column, const Value& error, Verb verb, cons
     return;
   }
   const std::string said = flag ? about.path + "=" + text_of_cell(error) : as_pattern(text, key);
-  if (verb == KeyValueVerb::kGet && has_not_found_clause(text)) {
+  const std::string cause = without_quote(without_quote(text, key), written);
+  if (verb == KeyValueVerb::kGet && has_not_found_clause(cause)) {
     outcome = {
         .meaning = kAbsent, .said = said, .other = says_not_found(word) ? std::nullopt : std::optional(kUnknown)};
     return;
@@ -249,13 +274,13 @@ void RowOutcomes::add_error(uint32_t column, const Value& error, Verb verb, cons
   if (outcome.meaning == kAbsent || (flag && !outcome.error.is_null())) return;
   const auto is_outcome = [this](uint32_t status) { return folded(table_.columns()[status].name) == "outcome"; };
   const bool may_have_arrived =
-      is_lost_answer(text) && std::ranges::none_of(account_.fields[FieldRole::kOutcome], is_outcome);
+      is_lost_answer(cause) && std::ranges::none_of(account_.fields[FieldRole::kOutcome], is_outcome);
   if (outcome.meaning != kFailed || may_have_arrived) {
     outcome.meaning = kUnknown;
     outcome.other.reset();
   }
-  if (was_not_served(text)) outcome.other.reset();
-  if (!flag && !is_about_service(text) && (outcome.meaning == kUnknown || verb == KeyValueVerb::kGet))
+  if (was_not_served(cause)) outcome.other.reset();
+  if (!flag && !is_about_service(cause) && (outcome.meaning == kUnknown || verb == KeyValueVerb::kGet))
     outcome.other = negative_answer(verb);
   outcome.said = said;
   outcome.error = error;
@@ -291,7 +316,10 @@ RowOutcomes::Outcome RowOutcomes::guess(const RowTable::Row& row, Verb verb, con
     if (one.meaning != Meaning::kOk && (outcome.meaning == Meaning::kOk || overrides)) outcome = std::move(one);
   }
   for (const uint32_t column : fields[FieldRole::kError]) {
-    if (!says_nothing(row[column])) add_error(column, row[column], verb, key, outcome);
+    if (says_nothing(row[column])) continue;
+    const Value& input = fields.value(row, FieldRole::kInput);
+    const Value& written = says_nothing(input) ? fields.value(row, FieldRole::kValue) : input;
+    add_error(column, row[column], verb, key, written.string(), outcome);
   }
   // The error stays a field, for the checkers to decide whether it matters.
   if (says_ok && outcome.meaning == Meaning::kUnknown && !outcome.error.is_null()) return {.error = outcome.error};

@@ -62,7 +62,7 @@ class RowOutcomes {
   std::optional<Outcome> by_rules(const RowTable::Row& row, std::optional<KeyValueVerb> verb) const;
   Outcome by_status(uint32_t column, const RowTable::Row& row, std::optional<KeyValueVerb> verb) const;
   void add_error(uint32_t column, const Value& error, std::optional<KeyValueVerb> verb, const std::string& key,
-                 Outcome& outcome) const;
+                 const std::string& written, Outcome& outcome) const;
   Outcome by_found(const RowTable::Row& row, std::optional<KeyValueVerb> verb) const;
   Outcome guess(const RowTable::Row& row, std::optional<KeyValueVerb> verb, const std::string& key) const;
 

@@ -112,6 +112,8 @@ class RowTimes {
         from_ == FieldRole::kStart && unit_ != 0 && end != 0 && named_unit(from_) != 0 && end != named_unit(from_))
       return RowError{0, "the start and the end must have the same unit"};
     if (std::string why = find_order_of_dates(); !why.empty()) return RowError{0, std::move(why)};
+    if (may_cross_midnight())
+      return RowError{0, "the times of day may cross midnight, so their order is not known: add the date to each"};
     for (size_t i = 0; i < intervals_.size(); ++i) {
       if (std::string why = read_one(account_.pairs[i], intervals_[i]); !why.empty())
         return RowError{account_.pairs[i].call, std::move(why)};
@@ -148,6 +150,28 @@ class RowTimes {
     return clear || firsts.size() == 1 || seconds.size() == 1
                ? ""
                : "it is unclear whether the dates put the day or the month first: write them as 2026-01-31";
+  }
+
+  // Times of day lie on a circle. They are in order if the longest pause between them is the one that holds midnight.
+  bool may_cross_midnight() const {
+    constexpr long double kDay = 86'400 * kSecond;
+    std::vector<long double> times;
+    for (const RowPair& pair : account_.pairs) {
+      for (const auto& [row, role] : {std::pair(pair.call, from_), {pair.answer, to_}}) {
+        if (row == RowPair::kNoReturn || role == FieldRole::kDuration) continue;
+        const Value& written = fields_.value(rows_[row], role);
+        if (says_nothing(written)) continue;
+        const std::string& text = written.string();
+        const auto time = text.find(':') <= 2 ? length_of(written) : std::nullopt;
+        if (time && *time < kDay) times.push_back(*time);
+        if (time ? *time >= kDay : times.empty()) return false;
+      }
+    }
+    if (times.empty()) return false;
+    std::ranges::sort(times);
+    const long double over_midnight = kDay - times.back() + times.front();
+    return std::ranges::adjacent_find(times, [&](long double a, long double b) { return b - a > over_midnight; }) !=
+           times.end();
   }
 
   std::optional<Stamp> stamp(const Value& written) const {

@@ -94,27 +94,6 @@ Rules parse_rules(const Json& json) {
   return rules;
 }
 
-// The oldest version that can hold the history, so that older programs replay all that they can.
-int version_needed(const History& history) {
-  const Rules& rules = history.rules;
-  if (rules.features.empty_vanish || rules.features.undo_depth > 0) return 5;
-  if (rules.kind == "document" || rules.features.undo || !history.earlier.empty() ||
-      std::ranges::any_of(history.steps, &Step::unread))
-    return 4;
-  const Limits& limits = rules.limits;
-  const Limits of_version_2{limits.max_items,  limits.max_updates, limits.min_length,
-                            limits.max_length, limits.alphabet,    limits.reserved};
-  const auto is_new = [&rules](const Step& step) {
-    const bool may_delete_absent_key = rules.kind == "lww-map" && step.what == Step::Do::kRemove;
-    return step.clock > 0 || step.actor > 0 || may_delete_absent_key;
-  };
-  if (rules.features != Features() || has_edits(rules.kind) || limits != of_version_2 ||
-      std::ranges::any_of(history.steps, is_new))
-    return 3;
-  return limits != Limits() || std::ranges::any_of(history.steps, [](const Step& step) { return step.count > 1; }) ? 2
-                                                                                                                   : 1;
-}
-
 }  // namespace
 
 std::optional<Deltas> deltas_named(const std::string& name) {
@@ -169,7 +148,7 @@ std::string to_file(const History& history) {
   ]
 }}
 )",
-      kFormat, version_needed(history), text(history.reconciler), text(rules.kind), rules.replicas, rules.local,
+      kFormat, kVersion, text(history.reconciler), text(rules.kind), rules.replicas, rules.local,
       kDeltasNames[static_cast<size_t>(rules.deltas)], rules.merges, text(rules.amounts), rules.state_limit,
       line("limits", to_json(rules.limits)) + line("features", to_json(rules.features)) +
           (earlier.empty() ? "" : fmt::format("\n  \"earlier\": [{}\n  ],", fmt::join(earlier, ","))),

@@ -260,9 +260,11 @@ class DocumentModel : public EditModel {
     Objection objection = instead_of(expected, shown);
     if (took_back_transaction_) objection.symptom += " for a transaction";
     if (shown == before_undo_) {
-      objection.former_symptom = std::exchange(objection.symptom, "undo without effect");
+      objection.symptom = "undo without effect";
+      objection.names_flaw = true;
     } else if (only_empty && parts_of(shown) < parts_of(expected)) {
-      objection.former_symptom = std::exchange(objection.symptom, "missing empty container");
+      objection.symptom = "missing empty container";
+      objection.names_flaw = true;
     }
     return objection;
   }

@@ -21,10 +21,10 @@ class EditModel : public Model {
     bool is_predicted = true;  // whether perform() has computed exactly what its author must show
   };
   struct Objection {
-    std::string text;                 // continues a sentence whose subject is the replica: "shows …, but …"
-    std::string symptom;              // as Failure::symptom
-    Json expected = {};               // null unless exactly one value is correct
-    std::string former_symptom = {};  // as in Failure
+    std::string text;         // continues a sentence whose subject is the replica: "shows …, but …"
+    std::string symptom;      // as Failure::symptom
+    Json expected = {};       // null unless exactly one value is correct
+    bool names_flaw = false;  // as in Failure
   };
 
   // The operation that `step.choice` selects. It must still go through fit().

@@ -38,7 +38,7 @@ struct Failure {
   std::vector<Origin> origins = {};   // of the one or two states that were read
   std::vector<Origin> compared = {};  // of an earlier state with the same updates, if that showed something else
   Remains remains = {};
-  std::string former_symptom = {};  // what version 0.6 called it, if that differs; known findings may have that name
+  bool names_flaw = false;  // the symptom is the same on every occasion on which the flaw shows
   // For kLaw: the model could not check the value, because a replica made an update while it lacked an earlier one.
   bool follows_gaps = false;
 };

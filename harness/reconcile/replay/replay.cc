@@ -13,12 +13,10 @@ namespace harness::reconcile {
 
 namespace {
 
-// A symptom that has a former one names the flaw, on whichever occasion that shows. But of replicas that differ without
-// a model, only the occasion tells a flaw of deltas from one of merges.
+// Of replicas that differ without a model, only the occasion tells a flaw of deltas from one of merges.
 void name_after_occasion(const Rules& rules, Failure& failure, const char* occasion) {
-  const std::string ending = fmt::format(" {}", occasion);
-  if (failure.former_symptom.empty() || (is_laws(rules.kind) && failure.law == kConvergence)) failure.symptom += ending;
-  if (!failure.former_symptom.empty()) failure.former_symptom += ending;
+  if (!failure.names_flaw || (is_laws(rules.kind) && failure.law == kConvergence))
+    failure.symptom += fmt::format(" {}", occasion);
 }
 
 const char* occasion_of(const Step& step) {

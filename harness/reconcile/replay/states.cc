@@ -291,7 +291,7 @@ void States::check_against_model(const State& state) {
                   .expected = objection->expected,
                   .shown = reading.value,
                   .origins = state.origins,
-                  .former_symptom = objection->former_symptom};
+                  .names_flaw = objection->names_flaw};
   }
   const auto context = reading.answer.find("context");
   if (model_->has_causal_context() && context != reading.answer.end() && context->is_structured() &&
@@ -338,7 +338,7 @@ Failure States::named_by_place(const Updates& updates, Failure failure) const {
                 : place_in_any_value(seen_.at(Updates()).reading->value, failure.expected, failure.shown);
   // The model of documents has no rules for concurrent updates, so gaps take nothing from it.
   failure.follows_gaps = has_model && rules_.kind != "document" && (updates & after_gaps_).any();
-  failure.former_symptom = failure.symptom;
+  failure.names_flaw = true;
   if (has_model) failure.symptom = failure.law == kPersistence ? "change by saving and loading" : "divergence";
   if (!place.empty()) failure.symptom += " in " + place;
   if (failure.follows_gaps) failure.symptom += " after deltas out of order";

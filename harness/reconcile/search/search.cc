@@ -18,14 +18,9 @@ namespace {
 
 std::string name_of(const Rules& rules, const Failure& failure) { return rules.kind + ": " + failure.symptom; }
 
-std::string former_name_of(const Rules& rules, const Failure& failure) {
-  return rules.kind + ": " + (failure.former_symptom.empty() ? failure.symptom : failure.former_symptom);
-}
-
 bool is_known(const SearchOptions& options, const Rules& rules, const Failure& failure) {
-  return std::ranges::any_of(options.known, [&](const std::string& line) {
-    return fits_pattern(line, name_of(rules, failure)) || fits_pattern(line, former_name_of(rules, failure));
-  });
+  return std::ranges::any_of(options.known,
+                             [&](const std::string& line) { return fits_pattern(line, name_of(rules, failure)); });
 }
 
 // An amount of processor time, for this process and the code under test together.
@@ -232,16 +227,14 @@ class Search {
     const Failure& failure = *failed.failure;
     if (Finding* finding = finding_of(failure)) {
       ++finding->histories;
-      if (is_known(options_, rules(), failure)) finding->former_names.insert(former_name_of(rules(), failure));
       if (failure.cause == Cause::kBadAnswer || failure.cause == Cause::kTimeout) restart(manner_);
       return;
     }
-    if (!is_new(failure))
-      report_.findings.push_back(
-          {name_of(rules(), failure), true, 1, progress_->tried, {former_name_of(rules(), failure)}});
+    if (!is_new(failure)) report_.findings.push_back({name_of(rules(), failure), true, 1, progress_->tried});
     // Shrinking may lead to a smaller history with another new symptom. Then this one still needs its own finding.
     const std::vector<HistoryId> earlier = earlier_histories();
-    while (is_new(failure) && !has_enough() && add(explained(failed, earlier))) {
+    while (is_new(failure) && !has_enough()) {
+      add(explained(failed, earlier));
     }
     // From now on failures are expected. A program that hangs often must not cost the whole timeout each time.
     manner_ = {.quiet = true, .impatient = manner_.impatient || failure.cause == Cause::kTimeout};
@@ -249,16 +242,9 @@ class Search {
   }
 
   // Returns false if it is no finding after all.
-  bool add(Finding finding) {
+  void add(Finding finding) {
     const Outcome& smallest = finding.smallest;
-    // The protocol allows a program to rely on the rule that only what it shows is removed.
-    if (rules().kind == "lww-map" && rules().limits.absent_deletes && smallest.steps.size() == 1 &&
-        smallest.steps[0].step.what == Step::Do::kRemove && smallest.failure->cause == Cause::kBadAnswer) {
-      report_.rules.limits.absent_deletes = false;
-      report_.note = "Deletes of absent keys are not tested, because the program fails on them.";
-      return false;
-    }
-    if (joins_simpler_finding(finding)) return true;
+    if (joins_simpler_finding(finding)) return;
     finding.name = name_of(rules(), *smallest.failure);
     finding.history.steps = steps_of(smallest);
     if (finding.repeats == Repeats::kAlone) {
@@ -266,7 +252,6 @@ class Search {
       finding.advice = advice_on(reconciler_, rules(), drawing_, finding, options_);
     }
     report_.findings.push_back(std::move(finding));
-    return true;
   }
 
   // If a simpler history shows the same flaw, this symptom counts towards the finding of that history from now on.
@@ -375,7 +360,6 @@ Report replay_saved(Reconciler& reconciler, const History& history, const Search
   Finding finding{.name = name_of(history.rules, failure),
                   .known = is_known(options, history.rules, failure),
                   .first_history = 1,
-                  .former_names = {former_name_of(history.rules, failure)},
                   .smallest = outcome,
                   .history = history,
                   .steps_before_shrinking = outcome.steps.size(),

@@ -31,9 +31,8 @@ struct Finding {
 
   std::string name;  // "list: missing element after a merge"
   bool known = false;
-  int histories = 1;                        // how many had it
-  int first_history = 0;                    // from 1
-  std::set<std::string> former_names = {};  // of its failures (Failure::former_symptom), if it is known
+  int histories = 1;      // how many had it
+  int first_history = 0;  // from 1
   std::set<std::string> other_symptoms = {};
   Outcome smallest = {};
   History history = {};  // the same, as it is saved; empty for a known finding

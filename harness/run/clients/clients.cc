@@ -1,4 +1,5 @@
 #include "harness/run/clients/clients.h"
+#include "harness/hosts/images/roots.h"
 
 #include <algorithm>
 #include <cassert>
@@ -35,13 +36,17 @@ constexpr int kFirstRank = 1;
 
 }  // namespace
 
-std::optional<size_t> host_named(const std::vector<Host>& hosts, const std::string& name) {
-  std::vector<size_t> with_ip;
+std::optional<size_t> host_named(const std::vector<Host>& hosts, const Traits& store, const std::string& name) {
+  const std::string without_port = name.substr(0, name.find(':'));
+  std::vector<size_t> fitting;
   for (size_t i = 0; i < hosts.size(); ++i) {
-    if (name == hosts[i].name || name == hosts[i].ip + ":" + std::to_string(hosts[i].port)) return i;
-    if (name.substr(0, name.find(':')) == hosts[i].ip) with_ip.push_back(i);
+    const Host& host = hosts[i];
+    if (without_port == host.name || name == host.ip + ":" + std::to_string(host.port)) return i;
+    if (without_port == host.ip ||
+        (store.images && std::ranges::count(store.images->names_of(host.name), without_port) > 0))
+      fitting.push_back(i);
   }
-  return with_ip.size() == 1 ? std::optional(with_ip.front()) : std::nullopt;
+  return fitting.size() == 1 ? std::optional(fitting.front()) : std::nullopt;
 }
 
 struct Clients::Worker {
@@ -334,7 +339,7 @@ void Clients::answered(Worker& worker, const Connection::Outcome& outcome) {
 // Resends the operation to the node that a redirect names. Gives up if that address is not a node of this run.
 void Clients::follow(Worker& worker, const std::string& redirect) {
   OpenOperation& open = *worker.open;
-  const std::optional<size_t> node = host_named(hosts_, redirect);
+  const std::optional<size_t> node = host_named(hosts_, system_.traits(), redirect);
   if (!node) return finish(worker, open.script->give_up(redirect + " is not a node of this run"));
   open.asked.push_back(*node);
   open.sent = false;  // if that node is down, the worker pauses as after any other refused connection

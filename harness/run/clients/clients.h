@@ -148,6 +148,6 @@ class Clients {
 
 // Returns the index of the host that a redirect points to. `name` is a host name or an address. The port need not
 // match, because a node may know only its leader's peer port and not the client port.
-std::optional<size_t> host_named(const std::vector<Host>& hosts, const std::string& name);
+std::optional<size_t> host_named(const std::vector<Host>& hosts, const Traits& store, const std::string& name);
 
 }  // namespace harness

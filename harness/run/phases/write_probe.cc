@@ -39,8 +39,9 @@ Completion WriteProbe::carry_out(const workloads::Operation& write, const Host& 
         outcome->answered ? script->on_reply(outcome->reply) : script->on_loss(outcome->loss, outcome->why);
     if (completion) return *completion;
     const std::vector<Host>& hosts = run_.environment.hosts.hosts();
-    if (const auto node =
-            outcome->answered && !script->redirect().empty() ? host_named(hosts, script->redirect()) : std::nullopt) {
+    if (const auto node = outcome->answered && !script->redirect().empty()
+                              ? host_named(hosts, run_.system.traits(), script->redirect())
+                              : std::nullopt) {
       connection = run_.environment.connector.connect(hosts[*node], run_.system.traits().greeting, 1);
       continue;
     }

@@ -420,9 +420,6 @@ void add_found(std::vector<FoundClass>& all, const FoundClass& found) {
       known->found_after = other.found_after;
     }
     known->seeds.add(other.seeds);
-    for (const std::string& name : other.failure.earlier_names) {
-      if (std::ranges::count(known->failure.earlier_names, name) == 0) known->failure.earlier_names.push_back(name);
-    }
   }
   std::stable_sort(all.begin(), all.end(), before);
 }

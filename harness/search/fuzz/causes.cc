@@ -5,7 +5,6 @@
 #include <list>
 #include <optional>
 
-#include "harness/search/fuzz/earlier_names.h"
 #include "harness/search/fuzz/run_effects.h"
 #include "harness/search/fuzz/symptoms.h"
 #include "harness/session/possible_faults.h"
@@ -277,9 +276,6 @@ std::vector<NamedFinding> findings_of(const RunSettings& settings, const System&
       if (!rest.effects.still_has(narrowest_of(needed))) rounds.push_back(&rest);
     }
   }
-  for (NamedFinding& each : findings)
-    each.failure.earlier_names =
-        earlier_names_of(each.failure, replays.original().effects.experiment().faults, played, known);
   return findings;
 }
 

@@ -73,8 +73,7 @@ std::vector<std::string> spellings_of(const FailureClass& failure) {
 bool KnownFindings::matches(const std::string& line, const FailureClass& failure) {
   const auto fits = std::bind_front(fits_line, line);
   const std::optional<FailureClass> name = parse_name(line);
-  return std::ranges::any_of(spellings_of(failure), fits) || std::ranges::any_of(failure.earlier_names, fits) ||
-         (name && covers(*name, failure));
+  return std::ranges::any_of(spellings_of(failure), fits) || (name && covers(*name, failure));
 }
 
 bool KnownFindings::lists(const std::string& name) const {

@@ -40,7 +40,6 @@ struct FailureClass {
   std::string signature = {};  // Witness::signature
   std::string needs = {};      // the effects without which a replay passes (causes.h); empty if that was not tried
   std::string title = {};      // with `needs`: its symptom, which replaces checker and anomaly in its name (symptoms.h)
-  std::vector<std::string> earlier_names = {};  // earlier_names.h
 
   FailureClass symptom() const { return {checker, anomaly, signature}; }
   friend auto operator<=>(const FailureClass&, const FailureClass&) = default;

@@ -85,8 +85,7 @@ Rechecked recheck(const OldFinding& old, const System& system, int tries, const 
       old.settings.schedule->faults, [](const auto& each) { return each.point && !each.point->file.empty(); });
   const auto is_old = [&old](const FailureClass& each) {
     return old.failures.empty() || std::ranges::any_of(old.failures, [&each](const FailureClass& then) {
-             return then == each.symptom() || std::ranges::count(each.earlier_names, to_text(then)) > 0 ||
-                    (!each.title.empty() && is_same_symptom(symptom_of(then), each.title));
+             return then == each.symptom() || (!each.title.empty() && is_same_symptom(symptom_of(then), each.title));
            });
   };
   Rechecked passed{kPasses}, open;

@@ -159,13 +159,9 @@ checkers::Value to_value(const SeedReport& report) {
   for (const RunMoment& moment : report.moments) moments.push_back(to_value(moment));
   for (const auto& [account, time] : report.processor_times)
     times.push_back(checkers::List{account, time.used.count(), time.starts});
-  for (const auto& [checker, anomaly, signature, needs, title, earlier] : report.failures)
-    failures.push_back(checkers::Map{{"checker", checker},
-                                     {"anomaly", anomaly},
-                                     {"signature", signature},
-                                     {"needs", needs},
-                                     {"title", title},
-                                     {"earlier", checkers::List(earlier.begin(), earlier.end())}});
+  for (const auto& [checker, anomaly, signature, needs, title] : report.failures)
+    failures.push_back(checkers::Map{
+        {"checker", checker}, {"anomaly", anomaly}, {"signature", signature}, {"needs", needs}, {"title", title}});
   for (const auto& [guarantee, each] : report.evidence) {
     evidence.push_back(checkers::Map{{"workload", guarantee.workload},
                                      {"checker", guarantee.checker},
@@ -191,8 +187,6 @@ SeedReport seed_report_in(const checkers::Value& value) {
   for (const checkers::Value& each : value["failures"].list()) {
     report.failures.push_back({each["checker"].string(), each["anomaly"].string(), each["signature"].string(),
                                each["needs"].string(), each["title"].string()});
-    for (const checkers::Value& name : each["earlier"].list())
-      report.failures.back().earlier_names.push_back(name.string());
   }
   for (const checkers::Value& each : value["moments"].list()) report.moments.push_back(moment_in(each));
   report.virtual_time = std::chrono::nanoseconds(value["nanoseconds"].integer());

@@ -137,11 +137,6 @@ std::string Node::type_of(const node::Packet& packet) const {
   return checkers::parse_json(line_of(packet)).value_or(Value())["body"]["type"].string();
 }
 
-// Released versions hash the length and line ends too, and a seed must keep its trace hash.
-uint64_t Node::fingerprint_of(const node::Reply& reply) const {
-  return sim::fingerprint(fmt::format("${}\r\n{}\r\n", reply.resp.size(), reply.resp));
-}
-
 void Node::pause(bool paused) {
   if (process_ != nullptr) process_->stop(paused);
 }

@@ -125,7 +125,6 @@ class Node : public sim::Program {
   node::Effects step(node::Instant now, node::WallTime wall, node::Input&& input) override;
   bool is_hashed(node::Instant now, const node::Input& input) const override;
   std::string type_of(const node::Packet& packet) const override;
-  uint64_t fingerprint_of(const node::Reply& reply) const override;
   void pause(bool paused) override;
   uint64_t take_unseen_messages() override { return std::exchange(unseen_messages_, 0); }
   // In real time: reads what the program has written since the last call, and returns its effects.

@@ -18,7 +18,6 @@ class Program {
   // excluded, because they differ between versions of the runtime. Any messages that they cause are still hashed.
   virtual bool is_hashed(node::Instant /*now*/, const node::Input& /*input*/) const { return true; }
   // What the run's trace records of a reply to a client.
-  virtual uint64_t fingerprint_of(const node::Reply& reply) const { return fingerprint(reply.resp); }
   // Returns the number of messages sent since the last call that bypassed the simulated network, such as messages to
   // Maelstrom's services.
   virtual uint64_t take_unseen_messages() { return 0; }

@@ -120,7 +120,7 @@ void World::hang_up(int node, ClientId client) {
 }
 
 void World::answer(int node, const node::Reply& reply) {
-  queue_.note("reply", {reply.ticket, machine(node).core->fingerprint_of(reply)});
+  queue_.note("reply", {reply.ticket, fingerprint(reply.resp)});
   if (reply.ticket >= answered_.size()) return broke(node, "answered a request that was never sent");
   if (answered_[reply.ticket]) return broke(node, "answered a request twice");
   answered_[reply.ticket] = true;

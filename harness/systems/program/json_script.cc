@@ -77,6 +77,7 @@ class JsonScript : public RetryingScript {
     if (answer["malformed"].is_string()) return malformed_answer(operation_.value, error, answer["malformed"].string());
     if (type != "ok") {
       auto completion = closed(attempts_.unanswered(error.empty() ? "unknown outcome" : error));
+      if (completion && answer["undescribed"].boolean()) completion->fields.set("undescribed", true);
       if (completion && answer["stray"].is_string())
         completion->fields.set("stray", beginning_of(answer["stray"].string()));
       return completion;

@@ -8,6 +8,7 @@
 #include <sstream>
 #include <utility>
 
+#include "checkers/formats/events/reading_flags.h"
 #include "checkers/formats/syntax/json.h"
 #include "harness/systems/definite_errors.h"
 #include "harness/systems/program/redirects.h"
@@ -121,11 +122,26 @@ Value error_line(bool definite, std::string why) {
 
 Value mismatch_line(std::string why) { return Map{{"type", "fail"}, {"mismatch", true}, {"error", std::move(why)}}; }
 
+Value cas_line(const Requests::Data& own, const Value& found) {
+  const std::string text = checkers::text_of_cell(found);
+  const auto fits = [&text](const std::string& pattern) { return checkers::matches(pattern, text); };
+  if (std::ranges::any_of(own.mismatch, fits)) return mismatch_line("the key has another value");
+  if (std::ranges::any_of(own.swapped, fits)) return Map{{"type", "ok"}, {"value", Value()}};
+  return Map{
+      {"type", "info"},
+      {"error", fmt::format("it is not known what the answer {} to a cas means: list it under swapped or mismatch "
+                            "in [client.register]",
+                            beginning_of(text))},
+      {"undescribed", true}};
+}
+
 // Translates the store's successful answer `found` into the JSON answer format of client programs
-// (docs/guides/targets.md). For a read, `path` locates the value within `found`.
-Value success_line(DataType data, std::string_view f, const Value& found, const std::string& path) {
-  if (f == "read") return Map{{"type", "ok"}, {"value", in_words_of(data, found_at(found, path))}};
-  if (f == "cas" && (found == Value(0) || found == Value(false))) return mismatch_line("the key has another value");
+// (docs/guides/targets.md).
+Value success_line(DataType data, std::string_view f, const Value& found, const Requests::Data& own) {
+  if (f == "read") return Map{{"type", "ok"}, {"value", in_words_of(data, found_at(found, own.value))}};
+  if (f == "cas") return cas_line(own, found);
+  if (found == Value(false) && f != "delete" && f != "remove")
+    return error_line(false, fmt::format("the store answered no to a {}, which has no condition", f));
   return Map{{"type", "ok"}, {"value", f == "append" ? offset_of(found) : Value()}};
 }
 
@@ -139,7 +155,8 @@ bool breaks_off(const std::string& text) {
 // (docs/guides/targets.md).
 Value answer_line(const Requests& requests, DataType data, std::string_view f, const Reply& answer) {
   constexpr size_t kShown = 200;
-  const std::string& path = requests.data.at(data).value;
+  const Requests::Data& own = requests.data.at(data);
+  const std::string& path = own.value;
   if (requests.protocol != Protocol::kHttp) {
     const bool is_error = answer.kind == Reply::Kind::kError;
     if (is_error && f == "cas" && names_redis_error(requests.mismatch_errors, answer.text))
@@ -149,9 +166,9 @@ Value answer_line(const Requests& requests, DataType data, std::string_view f, c
     if ((f == "remove" || f == "delete") && answer.kind == Reply::Kind::kInteger)
       return Map{{"type", "ok"}, {"value", answer.integer == 1}};
     // A Lua script or a conditional SET in Redis reports "false" as a null reply.
-    return success_line(data, f, f == "cas" && answer.kind == Reply::Kind::kNull ? false : value_of(answer), path);
+    return success_line(data, f, f == "cas" && answer.kind == Reply::Kind::kNull ? false : value_of(answer), own);
   }
-  if (answer.integer == kNotFound && (f == "read" || f == "delete")) return success_line(data, f, Value(), "");
+  if (answer.integer == kNotFound && (f == "read" || f == "delete")) return success_line(data, f, Value(), {});
   if (answer.integer < kFine || answer.integer >= kElsewhere) {
     std::string why = fmt::format("HTTP status {}: {}", answer.integer, answer.text.substr(0, kShown));
     if (f == "cas" && names_http_error(requests.mismatch_errors, answer.integer, answer.text))
@@ -165,7 +182,7 @@ Value answer_line(const Requests& requests, DataType data, std::string_view f, c
                {"error", "the connection closed in the middle of the response: " + beginning_of(answer.text)},
                {"stray", beginning_of(answer.text)}};
   const std::string text = answer.text.substr(0, answer.text.find_last_not_of("\r\n") + 1);
-  if (json || f != "read" || path.empty()) return success_line(data, f, json.value_or(text), path);
+  if (json || f != "read" || path.empty()) return success_line(data, f, json.value_or(text), own);
   return Map{{"type", "info"},
              {"error", fmt::format("cannot look up {}, because the response is not JSON", path)},
              {"malformed", beginning_of(answer.text)}};

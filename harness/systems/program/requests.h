@@ -20,6 +20,8 @@ struct Requests {
     // The path to the value in a JSON answer, such as "node.value". If the path is empty, the whole answer is the
     // value.
     std::string value;
+    // The answers to a cas, as text or as JSON without spaces; * stands for anything. Any other is an unknown outcome.
+    std::vector<std::string> swapped = {"", "OK", "ok", "1", "true"}, mismatch = {"0", "false"};
   };
   std::map<DataType, Data> data = {};  // for counters, registers, sets or logs
   // The errors which mean that a request had no effect. After any other error a write may have happened

@@ -337,6 +337,8 @@ std::string read_requests(Fields& client, DataType data, TargetFile& target) {
   Fields fields(section == nullptr ? kNone : *section, fmt::format("client.{}.", name_of(data)));
   Requests::Data& own = requests.data[data];
   fields.text("value", own.value);
+  fields.codes("swapped", own.swapped);
+  fields.codes("mismatch", own.mismatch);
   for (const KnownRequest& known : needed_requests(target.workloads, data)) {
     std::string& text = own.templates[std::string(known.operation)];
     if (!http) text = known.redis;

@@ -402,9 +402,8 @@ TEST(ReconcileLibrary, TwoFlawsThatMakeReplicasDifferHaveTwoNames) {
   EXPECT_THAT(names_of(check(adapter, options)),
               testing::UnorderedElementsAre("laws: violation of commutativity in the value at /name",
                                             "laws: violation of commutativity in the value at /town"));
-  options.known = {"laws: divergence after a merge", "laws: divergence after loading",
-                   "laws: violation of *ivity after a merge"};
-  EXPECT_TRUE(reconciles(adapter, options)) << "with the names of version 0.6";
+  options.known = {"laws: violation of commutativity in the value at *"};
+  EXPECT_TRUE(reconciles(adapter, options));
 }
 
 TEST(ReconcileLibrary, WhatIsWrongWithAnAdapterOrItsOptionsIsSaid) {

@@ -68,6 +68,12 @@ class Redirects : public testing::Test {
   std::string more_;   // extra lines for the [client] section of the target file
 };
 
+TEST_F(Redirects, MayNameTheNode) {
+  const checkers::Event done = outcome(says("-MOVED 1 n2:6379\r\n"), says("+OK\r\n"));
+  EXPECT_EQ(done.type, checkers::EventType::kOk);
+  EXPECT_EQ(done.fields["node"].string(), "n2");
+}
+
 TEST_F(Redirects, MovedIsFollowed) {
   const checkers::Event done = outcome(sends_to("MOVED", 1), says("+OK\r\n"));
   EXPECT_EQ(done.type, checkers::EventType::kOk);

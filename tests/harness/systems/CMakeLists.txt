@@ -6,7 +6,6 @@ add_executable(systems_test
   redis/redis_script_test.cc
   replies.cc
   program/answers_test.cc
-  program/released_files_test.cc
   program/requests_test.cc
   resp_test.cc
   segregated_cart_test.cc
@@ -15,5 +14,4 @@ add_executable(systems_test
   program/target_file_test.cc
   dynamo/dynamo_inspector_test.cc)
 target_link_libraries(systems_test PRIVATE harness_systems PkgConfig::libevent fmt::fmt GTest::gtest_main)
-target_compile_definitions(systems_test PRIVATE STORED="${CMAKE_SOURCE_DIR}/tests/stored")
 discover_tests(systems_test TIMEOUT 60)

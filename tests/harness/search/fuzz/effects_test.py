@@ -238,49 +238,31 @@ def test_a_replay_that_crashes_does_not_show_that_an_effect_is_needed(store):
     assert store.recheck("lines.txt", INVALID)["detail"] == BUGS["never-syncs"].name
 
 
-@pytest.mark.together
-@pytest.mark.parametrize("flaws, line, code", [
-    ("never-syncs", "set: lost addition (needs cut-power)", VALID),
-    ("never-syncs", "set: lost addition", VALID),
-    ("never-syncs", "*: lost * (needs cut-*)", VALID),
-    ("never-syncs", "set: lost addition (needs kill)", INVALID),
-    ("loses-at-sigterm", "set: lost addition (needs terminate)", VALID),
-    ("ignores-full-disk", "set: lost addition (needs fill-disk and kill)", VALID),
-    ("compacts-late unlinks-first", "set: lost addition (needs kill before rename new)", VALID),
-    ("compacts-late unlinks-first", "set: lost addition (needs cut-power)", INVALID),
-])
-def test_a_line_of_an_earlier_version_keeps_its_meaning(store, folder, flaws, line, code):
-    store(flaws).replay(BUGS[flaws].lines, INVALID)
-    (folder / "known.txt").write_text(line)
-    store.recheck("lines.txt --known known.txt", code)
-
-
 BANNER = "=== REDIS BUG REPORT START: Cut & paste starting from here ===\n"
 JAVA_STACK = "\tat store.Log.open(Log.java:7)\n" + "\tat store.Main.start(Main.java:9)\n" * 20
 
 
 @pytest.mark.together
-@pytest.mark.parametrize("output, signature, earlier", [
-    ("FATAL: bad checksum\nerror: giving up\nbye", "crash: exit code 2: FATAL: bad checksum", "crash: exit code 2: bye"),
-    ("cannot read the index\nclosing files", "crash: exit code 2: cannot read the index", "crash: exit code 2: closing files"),
+@pytest.mark.parametrize("output, signature", [
+    ("FATAL: bad checksum\nerror: giving up\nbye", "crash: exit code 2: FATAL: bad checksum"),
+    ("cannot read the index\nclosing files", "crash: exit code 2: cannot read the index"),
     (f"java.io.IOException: bad header\n{JAVA_STACK}closing files",
-     "crash: exit code 2: java.io.IOException: bad header, in store.Log.open", "crash: exit code 2: closing files"),
+     "crash: exit code 2: java.io.IOException: bad header, in store.Log.open"),
     (f"java.lang.RuntimeException\n{JAVA_STACK}Caused by: java.io.EOFException\n{JAVA_STACK}ERROR Exiting JVM with code 2",
-     "crash: exit code 2: Caused by: java.io.EOFException, in store.Log.open", "crash: exit code 2: ERROR Exiting JVM with code"),
+     "crash: exit code 2: Caused by: java.io.EOFException, in store.Log.open"),
     (f"java.net.ConnectException\n{JAVA_STACK}cannot read the index\nERROR Exiting JVM with code 2",
-     "crash: exit code 2: cannot read the index", "crash: exit code 2: ERROR Exiting JVM with code"),
+     "crash: exit code 2: cannot read the index"),
     (BANNER + "7:M 10:11:12.5 # === ASSERTION FAILED ===\n7:M 10:11:12.5 # ==> db.c:7 'size' is not true",
-     "error in a node: exit code 2: # ==> db.c: 'size' is not true", "error in a node: exit code 2: === REDIS BUG *"),
-    (BANNER + "EIP:\nredis-server *:7000(expireIfNeeded+0x1a)[0x55]", "error in a node: exit code 2: a fault in expireIfNeeded",
-     "error in a node: exit code 2: === REDIS BUG *"),
+     "error in a node: exit code 2: # ==> db.c: 'size' is not true"),
+    (BANNER + "EIP:\nredis-server *:7000(expireIfNeeded+0x1a)[0x55]", "error in a node: exit code 2: a fault in expireIfNeeded"),
     (BANNER.replace("REDIS", "VALKEY") + "Guru Meditation: bad file\nEIP:\nvalkey-server(printReport+0x1a)[0x55]\nbye",
-     "crash: exit code 2: Guru Meditation: bad file", "crash: exit code 2: bye"),
+     "crash: exit code 2: Guru Meditation: bad file"),
 ], ids=["fatal", "error", "long-stack", "cause", "earlier-stack", "assertion", "fault", "fault-in-the-report"])
-def test_a_crash_is_named_by_its_error_whatever_follows(store, folder, output, signature, earlier):
+def test_a_crash_is_named_by_its_error_whatever_follows(store, folder, output, signature):
     (folder / "output").write_text(output + "\n")
     store(script='if [ -f $3/log ]; then cat output; exit 2; fi; exec ./server "$@"')
     assert len(signatures(store.replay(f"{ADD}; {KILL}", INVALID))) == 1
-    (folder / "known.txt").write_text(f"crashes: {earlier}")
+    (folder / "known.txt").write_text(f"crashes: {signature}")
     assert store.recheck("lines.txt --known known.txt", VALID)["detail"] == f"crashes: {signature}"
 
 

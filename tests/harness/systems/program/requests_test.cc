@@ -216,6 +216,23 @@ TEST(Requests, ACompareAndSetFailsIfTheAnswerSaysNo) {
   EXPECT_EQ(by_redis("$-1\r\n"), EventType::kFail);
 }
 
+TEST(Requests, AnAnswerToACompareAndSetThatNobodyHasDescribedIsUnknown) {
+  const Operation cas = asking(Operation::Kind::kRegister, "cas", checkers::List{"old", "new"});
+  Requests http = http_requests(), redis = redis_requests();
+  http.data[DataType::kRegister].templates["cas"] = "PUT /{key}?was={expected} {value}";
+  const auto by_http = [&](const char* body) { return Asked(http, cas).answered(http_answer(200, body)).outcome; };
+  const auto minus_one = [&] { return Asked(redis, cas).answered(off_the_wire(resp_wire(), ":-1\r\n")).outcome; };
+  EXPECT_EQ(by_http(R"({"value": false})"), EventType::kInfo);
+  EXPECT_EQ(by_http("no"), EventType::kInfo);
+  EXPECT_EQ(minus_one(), EventType::kInfo);
+  http.data[DataType::kRegister].swapped = {"*"};
+  http.data[DataType::kRegister].mismatch = {R"(*"value":false*)"};
+  redis.data[DataType::kRegister].mismatch = {"0", "-1"};
+  EXPECT_EQ(by_http(R"({"value": false})"), EventType::kFail);
+  EXPECT_EQ(by_http(R"({"value": true})"), EventType::kOk);
+  EXPECT_EQ(minus_one(), EventType::kFail);
+}
+
 TEST(Requests, ALogIsAStreamOrAListOfRedis) {
   const auto answered = [](const char* f, const char* bytes) {
     return Asked(redis_requests(), asking(Operation::Kind::kLog, f, "r")).answered(off_the_wire(resp_wire(), bytes));
