@@ -133,6 +133,7 @@ int recheck_command(const RecheckFlags& flags) {
                              : SteadyClock::now() >= flags.deadline
                                  ? Rechecked{.detail = "--time ran out before its turn"}
                                  : recheck_in_child(task, flags.tries, *known, folder);
+    mark_as_own(folder, all_flags(task.finding.settings));
     const RecheckRow& row = kRecheckRows[static_cast<size_t>(result.outcome)];
     const std::string text =
         fmt::format(fmt::runtime(row.text), result.tries, defused(result.detail), result.tries == 1 ? "try" : "tries");

@@ -25,7 +25,7 @@ void add_code_flags(CLI::App& app, TypedFlags& typed);
 // flags.
 // The mark holds for replays that start in `working_directory`.
 void mark_as_own(const std::filesystem::path& folder, const std::vector<Flag>& flags,
- const std::filesystem::path& working_directory = ".");
+                 const std::filesystem::path& working_directory = ".");
 
 // True if `schedule` lies in or below a folder that was marked with `flag`, from the present working directory.
 bool is_own(const std::filesystem::path& schedule, const Flag& flag);

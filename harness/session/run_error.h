@@ -13,7 +13,7 @@ inline constexpr int kHarnessFailed = 255;
 struct RunError {
   int exit_code = kHarnessFailed;
   std::string message;
-  bool needs_real_time = false;  // the nodes are programs that cannot run on virtual time
+  bool needs_real_time = false;          // the nodes are programs that cannot run on virtual time
   std::filesystem::path directory = {};  // that of the run, if it has got so far
 };
 

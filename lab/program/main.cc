@@ -16,11 +16,13 @@
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/manners.h"
+#include "harness/cli/own_run.h"
 #include "harness/cli/results.h"
 #include "harness/report/terminal.h"
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/session/results/store.h"
 #include "harness/session/run.h"
+#include "harness/settings/schedule_file.h"
 #include "lab/program/grade_formats.h"
 #include "lab/program/grader.h"
 #include "lab/program/handout.h"
@@ -28,8 +30,6 @@
 #include "lab/program/private_seed.h"
 #include "lab/program/screen.h"
 #include "lab/program/variant.h"
-#include "harness/cli/own_run.h"
-#include "harness/settings/schedule_file.h"
 
 namespace harness {
 

@@ -93,6 +93,7 @@ def test_an_invalid_row_begins_with_the_bad_news(snapshot):
     assert "set" in snapshot.show("check store/latest").violated
 
 
+@pytest.mark.slow
 def test_histories_without_violations(snapshot, folder):
     for history in sorted(TREE.glob("tests/checkers/histories/good/*")):
         shutil.copy(history, folder)

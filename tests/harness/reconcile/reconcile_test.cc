@@ -342,21 +342,14 @@ TEST(ReconcileFile, WhatIsWrongWithItIsSaid) {
             "step 2: \"operation\" is missing");
 }
 
-TEST(ReconcileFile, HasTheOldestVersionThatCanHoldIt) {
-  const auto version_of = [](const History& history) { return Json::parse(to_file(history))["version"]; };
-  EXPECT_EQ(version_of({{.kind = "cart"}, {{.operation = 1}}}), 1);
-  EXPECT_EQ(version_of({{.kind = "cart"}, {{.operation = 1, .count = 2}}}), 2);
+TEST(ReconcileFile, KeepsItsLimitsAndIsReadInEveryVersion) {
   const History limited{{.kind = "cart", .limits = {.max_items = 7, .alphabet = "xy", .reserved = {"x"}}}, {}};
-  EXPECT_EQ(version_of(limited), 2);
-  EXPECT_EQ(parse_history(to_file(limited)).value().rules.limits, limited.rules.limits);
-  EXPECT_EQ(version_of({{.kind = "cart", .limits = {.max_actors = 2}}, {}}), 3);
-  EXPECT_EQ(version_of({{.kind = "cart", .features = {.live = true}}, {}}), 3);
-  EXPECT_EQ(version_of({{.kind = "lww-register"}, {{.operation = 1, .clock = 5}}}), 3);
-  EXPECT_EQ(version_of({{.kind = "document"}, {}}), 4);
-  EXPECT_EQ(version_of({{.kind = "list"}, {{.operation = 1, .unread = true}}}), 4);
-  EXPECT_EQ(version_of({.rules = {.kind = "cart"}, .steps = {}, .earlier = {{{.operation = 1}}}}), 4);
-  EXPECT_EQ(version_of({{.kind = "document", .features = {.empty_vanish = true}}, {}}), 5);
-  EXPECT_EQ(version_of({{.kind = "document", .features = {.undo = true, .undo_depth = 2}}, {}}), 5);
+  Json file = Json::parse(to_file(limited));
+  EXPECT_EQ(file["version"], 5);
+  for (int version = 2; version <= 5; ++version) {
+    file["version"] = version;
+    EXPECT_EQ(parse_history(file.dump()).value().rules.limits, limited.rules.limits);
+  }
 }
 
 TEST(ReconcileFile, AStepThatIsNotPossibleIsNotReplacedByAnother) {

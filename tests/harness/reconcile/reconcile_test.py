@@ -150,9 +150,9 @@ def test_a_saved_history_is_shrunk_into_a_new_file_only_if_it_is_given_time(harn
     assert (harness.folder / found["file"]).read_text() == saved
 
 
-def test_a_finding_is_also_known_by_its_former_name(harness):
+def test_a_finding_is_known_by_a_pattern_of_its_name(harness):
     known = harness.folder / "known.txt"
-    known.write_text("document: wrong value *\n")
+    known.write_text("document: missing empty *\n")
     program = command_of('nested.py drops-empty {"transactions":false,"undo":false,"redo":false}', harness.folder)
     ended = harness("fuzz reconcile --json --histories 15 --known", known, *program)
     assert [each["name"] for each in ended.json[0]["known"]] == ["document: missing empty container"]
@@ -176,7 +176,7 @@ def test_one_flaw_has_one_name(harness, program, kind, name):
 
 def test_a_crash_that_a_declaration_explains_says_so(harness):
     known = harness.folder / "known.txt"
-    known.write_text("document: wrong value *\n")
+    known.write_text("document: missing empty *\n")
     program = command_of("nested.py drops-empty", harness.folder)
     failure = harness("fuzz reconcile --json --first-only --known", known, *program, expect=1).json[0]["failure"]
     assert "KeyError" in failure["name"] and '"empty_containers": "vanish"' in failure["hint"]

@@ -170,8 +170,9 @@ TEST_F(ConfigFile, TheExampleShowsEveryOptionWithItsDefault) {
   std::ifstream example(EXAMPLE_CONFIG);
   ASSERT_TRUE(example) << EXAMPLE_CONFIG;
   // These options have no default, or one that depends on other options. The file shows an example value for them.
-  const std::set<std::string> examples = {"listen-fd", "peers", "replicas", "read-quorum", "write-quorum", "storage",
-                                          "data",      "bug",   "join",     "replace",     "change-log"};
+  const std::set<std::string> examples = {"listen-fd",    "peers",   "replicas",   "read-quorum",
+                                          "write-quorum", "storage", "data",       "bug",
+                                          "join",         "replace", "change-log", "debug-password"};
   std::set<std::string> named;
   std::string uncommented;
   for (std::string line; std::getline(example, line);) {

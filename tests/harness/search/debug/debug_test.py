@@ -140,7 +140,7 @@ def test_without_root_gdb_reads_the_symbols_in_an_image(store, folder):
 
 def test_watching_does_not_change_a_run(store):
     finding = store("dies-of-torn-log", TEARS_LOG).finding(RESTART)
-    store.harness("run --sim --schedule lines.txt", expect=INVALID)
+    store.harness("run --sim --target mystore.toml --schedule lines.txt", expect=INVALID)
     for name in "nodes/timeline.txt", "history.edn":
         assert (finding / name).read_text() == (store.harness.latest / name).read_text()
 

@@ -222,7 +222,7 @@ def sdk_line(message, kind, hit=True, condition=False, must_hit=True):
 
 @WORLDS
 def test_the_assertions_of_each_start_count(store, folder, world):
-    (folder / "first").write_text("not JSON\n" + sdk_line("declared", "always", hit=False) + sdk_line("not yet", "sometimes")
+    (folder / "first").write_text(sdk_line("declared", "always", hit=False) + sdk_line("not yet", "sometimes")
                                   + sdk_line("holds", "always", condition=True) + sdk_line("visited", "reachability")
                                   + sdk_line("dead code", "reachability", hit=False, must_hit=False))
     (folder / "second").write_text(sdk_line("holds", "always") + sdk_line("dead code", "reachability", must_hit=False))

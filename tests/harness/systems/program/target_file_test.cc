@@ -97,7 +97,7 @@ TEST_F(TargetFileTest, SaysWhichRequestIsWrongOrMissing) {
   EXPECT_EQ(error("protocol = \"redis\"\nregister = {write = \"SET {key}\"}"),
             "line 5: client.register.write: the request must contain {value}");
   EXPECT_EQ(error("protocol = \"redis\"\nregister = {add = \"SET {key}\"}"),
-            "line 5: unknown field client.register.add: choose from value, read, write");
+            "line 5: unknown field client.register.add: choose from value, swapped, mismatch, read, write");
   EXPECT_EQ(error("command = [\"speak\"]\nprotocol = \"redis\""),
             "line 5: client.protocol: this field cannot be combined with a client command");
 }
