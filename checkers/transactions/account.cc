@@ -103,11 +103,12 @@ Account::Account(const Steps& steps, const Model& asked)
     : steps_(steps), asked_(asked), standing_(asked), named_(steps.all.size(), false), in_violation_(named_) {}
 
 void Account::add(const Flaw& anomaly) {
-  standing_.rule_out(anomaly.kind, Order::kFree);
+  const Anomaly certain = certain_anomaly(steps_, anomaly);
+  standing_.rule_out(certain, Order::kFree);
   ++counts_[name_of(anomaly.kind)];
   const uint32_t cause = anomaly.second == kNone ? anomaly.transaction : anomaly.second;
   if (anomaly.kind == Anomaly::kLostUpdate) named_[anomaly.transaction] = named_[cause] = true;
-  if (!rules_out(anomaly.kind, Order::kFree, asked_)) return;
+  if (!rules_out(certain, Order::kFree, asked_)) return;
   // Normally a transaction counts in only one violation. But each unwritten or duplicate list element counts
   // separately. Only a key's longest read is examined, so all such elements would otherwise be merged into one
   // violation.
@@ -120,10 +121,7 @@ void Account::add(const Flaw& anomaly) {
 void Account::add(const Cycle& cycle) {
   assert(!cycle.hops.empty() && family_of(cycle.anomaly) == Family::kIsolation);
   // Record the cycle as refuting strict serializability (the default Model), which allows no cycle of any kind.
-  Refutation refutation{cycle.anomaly, cycle.order, Model{}, {}, {{cycle.hops}}};
-  for (const Hop& hop : cycle.hops) refutation.transactions.push_back(hop.from);
-  std::sort(refutation.transactions.begin(), refutation.transactions.end());
-  add(std::move(refutation), false);
+  add(refutation_of(cycle, Model{}), false);
 }
 
 void Account::add(const Model& model, Decision decision) {

@@ -31,9 +31,19 @@ inline Flaw forbidden_read(const Steps& steps, Anomaly kind, uint32_t step, uint
   return {kind, step, reader, shown.writer, kNone, version};
 }
 
+// The anomaly that is certain however the unanswered transactions ended. If one of them has failed, reading any part of
+// its appends is merely an aborted read.
+inline Anomaly certain_anomaly(const Steps& steps, const Flaw& flaw) {
+  return flaw.kind == Anomaly::kSkippedAppend && !steps.all[flaw.second].ok() ? Anomaly::kG1a : flaw.kind;
+}
+
 // Adds the dependencies of list-append transactions to `graph`, and their anomalies to `found`. The longest read of a
 // key reveals the order of its versions, so no edge has to be guessed.
 void look_at_lists(const Steps& steps, Graph& graph, std::vector<Flaw>& found);
+
+// Adds those of the ww edges that are certain even if reads may be dirty. A read then proves no commit, so they join
+// only acknowledged transactions, and they come only from the part of a list on which all reads agree.
+void add_certain_write_order(const Steps& steps, Graph& graph);
 
 // Adds the known dependencies of register transactions to `graph`, and their anomalies to `found`. Only two things are
 // known without a search: which write each read saw, and that all writes follow the initial state.

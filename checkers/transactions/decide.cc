@@ -5,6 +5,7 @@
 #include <set>
 
 #include "checkers/transactions/causality.h"
+#include "checkers/transactions/cycles.h"
 #include "checkers/transactions/order_search.h"
 #include "checkers/transactions/weak_levels.h"
 
@@ -38,18 +39,31 @@ std::optional<Level> searched_as(Level level) {
   }
 }
 
-const Flaw* anomaly_against(const Facts& facts, const Model& model) {
+const Flaw* anomaly_against(const Steps& steps, const Facts& facts, const Model& model) {
   for (const Flaw& anomaly : facts.anomalies) {
-    if (rules_out(anomaly.kind, Order::kFree, model)) return &anomaly;
+    if (rules_out(certain_anomaly(steps, anomaly), Order::kFree, model)) return &anomaly;
   }
   return nullptr;
 }
 
+Decision decide_read_uncommitted_on_lists(const Steps& steps, const Model& model) {
+  Graph graph(static_cast<uint32_t>(steps.all.size()));
+  add_certain_write_order(steps, graph);
+  if (model.order != Order::kFree) add_time(steps, graph);
+  graph.finish();
+  Decision decision;
+  for (const Cycle& cycle : find_cycles(graph, model.order)) {
+    if (cycle.order <= model.order) decision.refutations.push_back(refutation_of(cycle, model));
+  }
+  return decision;
+}
+
 // Decides whether the model holds. Reads with two possible sources (Steps::ambiguous) are ignored.
 Decision decide_as_told(const Steps& steps, const Facts& facts, const Model& model, size_t most, Budget& budget) {
+  if (steps.on_lists && model.level == Level::kReadUncommitted) return decide_read_uncommitted_on_lists(steps, model);
   Decision decision = search_orders(steps, facts.graph, {*searched_as(model.level), model.order}, most, budget);
   for (Refutation& refutation : decision.refutations) refutation.model = model;
-  if (!decision.refutations.empty() || !decision.cut_short.empty() || anomaly_against(facts, model) != nullptr)
+  if (!decision.refutations.empty() || !decision.cut_short.empty() || anomaly_against(steps, facts, model) != nullptr)
     return decision;
   if (model.level == Level::kCausal || model.level == Level::kCausalCerone)
     return decide_causality(steps, facts.graph, model, budget);
@@ -92,7 +106,7 @@ class Sources {
       if (written_[i]) steps.all[steps.versions[read.version].writer].happened = true;
     }
     const Facts facts = facts_of(steps);
-    if (const Flaw* anomaly = anomaly_against(facts, model_))
+    if (const Flaw* anomaly = anomaly_against(steps, facts, model_))
       return {anomaly->transaction, anomaly->second == kNone ? anomaly->transaction : anomaly->second};
     const Decision decision = decide_as_told(steps, facts, model_, 1, budget_);
     if (decision.refutations.empty()) return {};
@@ -142,11 +156,19 @@ Facts facts_of(const Steps& steps) {
   return facts;
 }
 
+Refutation refutation_of(const Cycle& cycle, const Model& model) {
+  Refutation refutation{cycle.anomaly, cycle.order, model, {}, {{cycle.hops}}};
+  for (const Hop& hop : cycle.hops) refutation.transactions.push_back(hop.from);
+  std::ranges::sort(refutation.transactions);
+  return refutation;
+}
+
 bool can_be_decided(const Model& model) { return searched_as(model.level).has_value(); }
 
 Decision decide(const Steps& steps, const Facts& facts, const Model& model, Budget& budget) {
   Decision decision = decide_as_told(steps, facts, model, kMostRefutations, budget);
-  const bool holds = decision.refutations.empty() && decision.cut_short.empty() && !anomaly_against(facts, model);
+  const bool holds =
+      decision.refutations.empty() && decision.cut_short.empty() && !anomaly_against(steps, facts, model);
   if (holds && !steps.ambiguous.empty()) decision = Sources(steps, model, budget).find();
   decision.advice = budget.advice();
   return decision;

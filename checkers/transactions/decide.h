@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "checkers/transactions/anomalies.h"
+#include "checkers/transactions/cycles.h"
 #include "checkers/transactions/decision.h"
 
 namespace checkers::transactions {
@@ -14,6 +15,9 @@ struct Facts {
   std::vector<Flaw> anomalies;
 };
 Facts facts_of(const Steps& steps);
+
+// Turns a cycle that `model` forbids into a proof.
+Refutation refutation_of(const Cycle& cycle, const Model& model);
 
 // True if decide() supports the model. For any other model, the answer can only be inferred from stronger and weaker
 // models.

@@ -222,4 +222,27 @@ class ListLook {
 
 void look_at_lists(const Steps& steps, Graph& graph, std::vector<Flaw>& found) { ListLook(steps, graph, found).look(); }
 
+void add_certain_write_order(const Steps& steps, Graph& graph) {
+  ByKey later;
+  for (const Version& version : steps.versions) {
+    const bool is_ordered = version.place > 0 && version.place <= steps.longest[version.key].undisputed;
+    if (!is_ordered && steps.all[version.writer].ok()) later.add(version.key, version.writer);
+  }
+  later.sort();
+  for (uint32_t key = 0; key < steps.longest.size(); ++key) {
+    const Longest& longest = steps.longest[key];
+    const size_t length = longest.list == nullptr ? 0 : std::min<size_t>(longest.list->size(), longest.undisputed);
+    uint32_t last = kNone;
+    for (size_t place = 1; place <= length; ++place) {
+      const uint32_t shown = steps.shown[longest.first_state + place];
+      if (shown == kNone) continue;
+      const Version& version = steps.versions[shown];
+      if (version.place != place || !steps.all[version.writer].ok()) continue;
+      if (last != kNone && last != version.writer) graph.add(last, version.writer, Edge::kWw);
+      last = version.writer;
+    }
+    if (last != kNone) graph.add_all({&last, 1}, later.next(key), Edge::kWw);
+  }
+}
+
 }  // namespace checkers::transactions

@@ -135,12 +135,12 @@ Levels implied_by(Level level) {
 std::vector<Level> forbidding(Anomaly anomaly) {
   using L = Level;
   switch (anomaly) {
-    case Anomaly::kG0:
     case Anomaly::kDuplicateElements:
     case Anomaly::kSkippedAppend:
       return {L::kReadUncommitted};
     case Anomaly::kGarbageRead:
       return {L::kReadCommitted, L::kReadYourWrites, L::kMonotonicReads, L::kMonotonicWrites, L::kWritesFollowReads};
+    case Anomaly::kG0:  // under read uncommitted it must have only certain edges, which decide() checks
     case Anomaly::kG1a:
     case Anomaly::kDirtyUpdate:
     case Anomaly::kG1b:

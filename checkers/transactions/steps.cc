@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
@@ -280,9 +281,26 @@ class StepReader {
         if (step.write || !disputed_[step.key] || step.what == kUntold) continue;
         if (begins(*out_.longest[step.key].list, out_.words(transaction, i)[2].list())) continue;
         step.what = kOdd;
+        note_dispute(transaction, i, step.key);
         if (!has_misplaced[step.key]) has_misplaced[step.key] = find_misplaced(transaction, i, step.key);
       }
     }
+  }
+
+  // The other elements may have been rolled back between the two reads.
+  void note_dispute(uint32_t reader, uint32_t step, uint32_t key) {
+    Longest& longest = out_.longest[key];
+    const auto acknowledged = [&](const List& list, uint32_t by) {
+      return list | std::views::filter([this, key, by](const Value& element) {
+               const uint32_t version = version_seen(by, key, values_.find(element));
+               return version != kNone && out_.all[out_.versions[version].writer].ok();
+             });
+    };
+    auto first = acknowledged(*longest.list, longest.reader),
+         second = acknowledged(out_.words(reader, step)[2].list(), reader);
+    const auto [in_first, in_second] = std::ranges::mismatch(first, second);
+    if (in_first == first.end() || in_second == second.end()) return;
+    longest.undisputed = std::min(longest.undisputed, static_cast<uint32_t>(in_first.base() - longest.list->begin()));
   }
 
   bool find_misplaced(uint32_t reader, uint32_t step, uint32_t key) {
@@ -292,7 +310,7 @@ class StepReader {
       if (version == kNone) continue;
       const Version& append = out_.versions[version];
       const bool repeated = !shown.insert(version).second;
-      if (!repeated && (shown.contains(append.previous) || out_.all[append.writer].failed())) continue;
+      if (!repeated && (shown.contains(append.previous) || !out_.all[append.writer].ok())) continue;
       out_.misplaced.push_back({reader, step, version, repeated});
       return true;
     }

@@ -55,6 +55,8 @@ struct Longest {
   uint32_t reader = 0;  // the index of the transaction that read the list
   // Where this key's entries begin in Steps::shown. Entry first_state + n stands for the first n elements of the list.
   uint32_t first_state = 0;
+  // Up to this place, no other read contradicts the order of the acknowledged elements.
+  uint32_t undisputed = kNone;
 };
 
 // A register read with two possible sources: it returned the initial value, and some transaction also wrote that value.

@@ -36,31 +36,23 @@ Store transaction_store(bool on_lists) {
       .request = request, .apply = apply, .parts = {"txn/r/2", on_lists ? "txn/r/2/*" : "txn/r/2"}, .operations = 4};
 }
 
-// Each list shows no element twice, and of each transaction only the first appends, in their order.
-std::optional<bool> has_only_possible_lists(const std::vector<Tried>& all) {
+// Each list shows no element twice, and of each acknowledged transaction only the first appends, in their order.
+bool has_only_possible_lists(const std::vector<Tried>& all) {
   std::vector<transactions::TriedStep> reads;
   for (const Tried& one : all)
     std::ranges::remove_copy_if(one.steps, std::back_inserter(reads), &transactions::TriedStep::write);
-  // Read uncommitted allows reads that no order of the committed appends explains.
-  bool shows_an_order = true;
   for (const auto& read : reads) {
-    size_t explained = 0;
     for (const Tried& writer : all) {
       std::vector<int> appended, shown = read.value;
       for (const auto& step : writer.steps) {
         if (step.write && step.key == read.key) appended.push_back(step.value[0]);
       }
       std::erase_if(shown, [&](int element) { return std::ranges::count(appended, element) == 0; });
-      if (std::ranges::mismatch(shown, appended).in1 != shown.end()) return false;
-      explained += shown.size();
-    }
-    shows_an_order &= explained == read.value.size();
-    for (const auto& other : reads) {
-      const auto [mine, theirs] = std::ranges::mismatch(read.value, other.value);
-      shows_an_order &= read.key != other.key || mine == read.value.end() || theirs == other.value.end();
+      if (std::set(shown.begin(), shown.end()).size() < shown.size()) return false;
+      if (writer.answered && std::ranges::mismatch(shown, appended).in1 != shown.end()) return false;
     }
   }
-  return shows_an_order ? std::optional(true) : std::nullopt;
+  return true;
 }
 
 void compare_every_level(bool on_lists) {
@@ -74,9 +66,7 @@ void compare_every_level(bool on_lists) {
       const std::vector<Tried> all = transactions::tried(history);
       if (model.level == Level::kSerializable) return has_serial_order(all, on_lists, model.order);
       if (model.level == Level::kSnapshotIsolation) return has_snapshot_order(all, on_lists, model.order);
-      if (model.level == Level::kReadUncommitted) {
-        if (const auto possible = has_only_possible_lists(all); possible != true) return possible;
-      }
+      if (model.level == Level::kReadUncommitted && !has_only_possible_lists(all)) return false;
       return !fit_some_version_order(all, on_lists, {model}).empty();
     };
     compare(

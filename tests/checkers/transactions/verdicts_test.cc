@@ -152,6 +152,29 @@ TEST(TransactionModels, AreKnownByAllOfEllesNames) {
   }
 }
 
+TEST(TransactionModels, ReadUncommittedAllowsThatAnUnansweredTransactionHasFailed) {
+  for (const char* read : {"append x 3, r x 1 3", "r x 2"}) {
+    for (const bool is_answered : {false, true}) {
+      Scenario s("");
+      s.invoke(1, "txn", "", steps_in("append x 1, append x 2", true));
+      commit(s, 0, read, true);
+      if (is_answered) s.ok(1);
+      EXPECT_EQ(to_string(judged_as(s.history, "read-uncommitted", true).verdict), is_answered ? "invalid" : "valid");
+      EXPECT_EQ(judged_as(s.history, "read-committed", true).verdict, Verdict::kInvalid);
+    }
+  }
+}
+
+TEST(TransactionModels, ReadUncommittedTakesNoOrderOfWritesFromReadsThatDisagree) {
+  const auto verdict = [](const char* first, const char* second) {
+    const Scenario s = serially({"append x 1, append y 1", "append x 2, append y 2", "r y 1 2", first, second}, true);
+    return to_string(judged_as(s.history, "read-uncommitted", true).verdict);
+  };
+  EXPECT_EQ(verdict("r x 2 1", "r x 1 2"), "valid");
+  EXPECT_EQ(verdict("r x 1 2", "r x 2 1"), "valid");
+  EXPECT_EQ(verdict("r x 2 1", "r x 2"), "invalid");
+}
+
 TEST(TransactionModels, ComeBeforeThoseThatTheyImply) {
   const std::vector<Model>& all = all_models();
   for (size_t i = 0; i < all.size(); ++i) {

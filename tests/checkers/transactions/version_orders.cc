@@ -172,10 +172,7 @@ bool advance(WriterOrder& order) {
                      [](auto& key) { return std::next_permutation(key.second.begin(), key.second.end()); });
 }
 
-}  // namespace
-
-std::vector<Model> fit_some_version_order(const std::vector<Tried>& all, bool on_lists,
-                                          const std::vector<Model>& models) {
+std::vector<Model> fit_as_read(const std::vector<Tried>& all, bool on_lists, const std::vector<Model>& models) {
   WriterOrder order;
   for (size_t i = 0; i < all.size(); ++i) {
     for (const TriedStep& step : all[i].steps) {
@@ -193,6 +190,45 @@ std::vector<Model> fit_some_version_order(const std::vector<Tried>& all, bool on
       return true;
     });
   } while (!left.empty() && advance(order));
+  return fitting;
+}
+
+// What dirty reads of lists prove: every unanswered transaction may have failed, and of the remaining elements only
+// those count that stand before the first place at which two reads differ.
+std::vector<Tried> certain_part(std::vector<Tried> all) {
+  std::erase_if(all, [](const Tried& one) { return !one.answered; });
+  std::set<std::pair<int, int>> committed;
+  std::vector<TriedStep*> reads;
+  for (Tried& one : all) {
+    for (TriedStep& step : one.steps) {
+      if (step.write) committed.emplace(step.key, step.value[0]);
+      if (!step.write) reads.push_back(&step);
+    }
+  }
+  for (TriedStep* read : reads)
+    std::erase_if(read->value, [&](int element) { return !committed.contains({read->key, element}); });
+  std::map<int, size_t> agreed;
+  for (const TriedStep* one : reads) {
+    size_t& length = agreed.emplace(one->key, SIZE_MAX).first->second;
+    for (const TriedStep* other : reads) {
+      const auto [mine, theirs] = std::ranges::mismatch(one->value, other->value);
+      if (one->key == other->key && mine != one->value.end() && theirs != other->value.end())
+        length = std::min<size_t>(length, mine - one->value.begin());
+    }
+  }
+  for (TriedStep* read : reads) read->value.resize(std::min(read->value.size(), agreed[read->key]));
+  return all;
+}
+
+}  // namespace
+
+std::vector<Model> fit_some_version_order(const std::vector<Tried>& all, bool on_lists,
+                                          const std::vector<Model>& models) {
+  std::vector<Model> dirty, clean;
+  for (const Model& model : models)
+    (on_lists && model.level == Level::kReadUncommitted ? dirty : clean).push_back(model);
+  std::vector<Model> fitting = fit_as_read(all, on_lists, clean);
+  std::ranges::copy(fit_as_read(certain_part(all), on_lists, dirty), std::back_inserter(fitting));
   return fitting;
 }
 
