@@ -6,6 +6,7 @@ cold_sources(harness_lib
   dashboard/scene_player.cc
   dashboard/watch.cc
   http/listener.cc
+  http/peer_users.cc
   http/server.cc)
 
 file(GLOB scenes CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/scenes/*.txt)

@@ -10,6 +10,11 @@
 #include "harness/reconcile/search/report.h"
 #include "harness/reconcile/search/selection.h"
 
+// GoogleTest's flag, whose address is null in a program without GoogleTest.
+namespace testing {
+extern bool FLAGS_gtest_throw_on_failure __attribute__((weak));  // NOLINT(readability-identifier-naming)
+}
+
 namespace harness::reconcile {
 
 namespace {
@@ -201,7 +206,12 @@ Result check_values(Values& values, const Options& options) {
   std::optional<Isolated> isolated;
   if (options.isolate.value_or(!has_threads && !(is_debugged && task->saved && !task->how.shrinks_saved)))
     isolated.emplace(values, options.timeout);
+  // A forked child cannot make the calling test fail. So a failed EXPECT in the adapter throws, and becomes a finding.
+  bool unused = false;
+  bool& throws = &testing::FLAGS_gtest_throw_on_failure == nullptr ? unused : testing::FLAGS_gtest_throw_on_failure;
+  const bool threw = std::exchange(throws, true);
   auto report = run_with_sound_twins(values, isolated ? static_cast<Reconciler&>(*isolated) : values, *task);
+  throws = threw;
   if (!report) {
     return {.status = Result::Status::kUnknown,
             .text = task->rules.kind +

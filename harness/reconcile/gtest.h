@@ -13,7 +13,7 @@ namespace harness::reconcile {
 
 template <typename Type, typename Delta>
 testing::AssertionResult reconciles(const Adapter<Type, Delta>& adapter, const Options& options = {}) {
-  // A forked child cannot make this test fail. So a failed EXPECT in the adapter throws, and becomes a finding.
+  // check() sets this flag too, but cannot find it in a GoogleTest that was built with Abseil.
   const bool threw = std::exchange(testing::GTEST_FLAG(throw_on_failure), true);
   const Result result = check(adapter, options);
   testing::GTEST_FLAG(throw_on_failure) = threw;

@@ -104,7 +104,7 @@ Session::Status Session::set_up(Options options) {
                       : Recorder::create(options.history, test_info(settings_, system_), environment.loop);
   if (!recorder) return tl::unexpected(failure(recorder.error()));
   recorder_ = std::move(*recorder);
-  if (settings_.live) recorder_->judge_live();
+  if (settings_.live) recorder_->check_live();
   phases_ = std::make_unique<Phases>(RunContext::Inputs{settings_, system_, run_plan(settings_, system_), environment,
                                                         *recorder_, std::move(options.schedule),
                                                         extend(std::move(options.watcher))});

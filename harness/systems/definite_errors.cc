@@ -16,20 +16,27 @@ bool begins_with_words(std::string_view text, std::string_view words) {
 
 }  // namespace
 
+// Redis returns these before it runs a script, or before the script's first write.
+const std::vector<std::string>& definite_errors_of_redis_scripts() {
+  static const std::vector<std::string> kErrors = {// Another node has to be asked.
+                                                   "MOVED", "ASK", "READONLY",
+                                                   // The node accepts no requests of this kind at the moment.
+                                                   "LOADING", "CLUSTERDOWN", "MASTERDOWN", "NOREPLICAS", "MISCONF",
+                                                   "OOM", "BUSY", "ERR max number of clients reached",
+                                                   // The request as a whole is wrong, or not allowed.
+                                                   "CROSSSLOT", "NOSCRIPT", "NOAUTH", "DENIED", "ERR unknown command"};
+  return kErrors;
+}
+
 // TIMEOUT, TRYAGAIN and a plain ERR are not in this list. Proxies and replicated stores return them after forwarding a
 // write whose outcome they do not know.
 const std::vector<std::string>& definite_redis_errors() {
-  static const std::vector<std::string> kErrors = {// Another node has to be asked.
-                                                   "MOVED", "ASK", "READONLY",
-                                                   // Errors that mean that the node accepts no requests of this kind at
-                                                   // the moment.
-                                                   "LOADING", "CLUSTERDOWN", "MASTERDOWN", "NOREPLICAS", "MISCONF",
-                                                   "OOM", "BUSY", "ERR max number of clients reached",
-                                                   // Errors that mean that the request is wrong, or not allowed.
-                                                   "WRONGTYPE", "CROSSSLOT", "NOSCRIPT", "NOAUTH", "NOPERM", "DENIED",
-                                                   "ERR unknown command", "ERR wrong number of arguments",
-                                                   "ERR syntax error", "ERR value is not an integer",
-                                                   "ERR increment or decrement would overflow"};
+  static const std::vector<std::string> kErrors = [] {
+    std::vector<std::string> errors = definite_errors_of_redis_scripts();
+    errors.insert(errors.end(), {"WRONGTYPE", "NOPERM", "ERR wrong number of arguments", "ERR syntax error",
+                                 "ERR value is not an integer", "ERR increment or decrement would overflow"});
+    return errors;
+  }();
   return kErrors;
 }
 

@@ -15,6 +15,8 @@ namespace harness {
 // Returns the Redis errors which guarantee that a request had no effect. Each entry is the first words of an error,
 // such as "MOVED" or "ERR unknown command".
 const std::vector<std::string>& definite_redis_errors();
+// Fewer of them: a script that fails halfway keeps what it has written.
+const std::vector<std::string>& definite_errors_of_redis_scripts();
 bool is_redis_error(std::string_view entry);
 bool names_redis_error(const std::vector<std::string>& entries, std::string_view error);
 

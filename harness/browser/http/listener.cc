@@ -87,7 +87,9 @@ tl::expected<Listener, std::string> Listener::open(const std::string& typed) {
     if (fd) setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);  // the port may still be in TIME_WAIT
     if (fd && bind(fd.get(), address->any(), address->size) == 0 && listen(fd.get(), kBacklog) == 0) {
       getsockname(fd.get(), address->any(), &address->size);
-      return Listener(std::move(fd), text_of(*address));
+      Listener listener(std::move(fd), text_of(*address));
+      if (typed.empty()) listener.peers_.emplace();
+      return listener;
     }
     if (!typed.empty() || errno != EADDRINUSE || tried == kTriedPorts) return errno_error("cannot listen on " + text);
   }
@@ -98,6 +100,8 @@ std::string Listener::url() const {
   if (!is_any(own)) return fmt::format("http://{}/", address_);
   return fmt::format("http://{}:{}/", own.bytes.ss_family == AF_INET ? "127.0.0.1" : "[::1]", port_of(own));
 }
+
+bool Listener::admits(int connection) const { return !peers_ || peers_->is_trusted(connection); }
 
 bool Listener::answers_to(const std::string& said) {
   const bool has_port = said.rfind(':') != std::string::npos && said.back() != ']';

@@ -2,11 +2,13 @@
 // can still reach the socket.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <tl/expected.hpp>
 #include <utility>
 
 #include "harness/base/system_calls.h"
+#include "harness/browser/http/peer_users.h"
 
 namespace harness::http {
 
@@ -24,12 +26,16 @@ class Listener {
   // addresses, with any port, since that may be forwarded. Other names are looked up in the DNS, where another site
   // could rebind its own to this machine and then read these pages.
   static bool answers_to(const std::string& host);
+  // True if the client at the other end of this accepted socket may be served. An address that the user has named
+  // admits everybody. The default address admits only this user, the one who called sudo, and root.
+  bool admits(int connection) const;
   int release() { return fd_.release(); }  // the caller now owns the socket
 
  private:
   Listener(Fd fd, std::string address) : fd_(std::move(fd)), address_(std::move(address)) {}
   Fd fd_;
   std::string address_;
+  std::optional<PeerUsers> peers_;  // only at the default address
 };
 
 }  // namespace harness::http

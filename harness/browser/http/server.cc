@@ -163,6 +163,12 @@ void Server::take(evhttp_request* from) {
     const char* value = evhttp_find_header(evhttp_request_get_input_headers(from), name);
     return value == nullptr ? "" : value;
   };
+  bufferevent* connection = evhttp_connection_get_bufferevent(evhttp_request_get_connection(from));
+  if (!listener_.admits(bufferevent_getfd(connection))) {
+    return send(from, refusal(403,
+                              "this server answers only the user who started it; to admit everybody on this machine, "
+                              "name its address with --listen (for a run, --dashboard)"));
+  }
   const Request request = read(from);
   const bool post = evhttp_request_get_command(from) == EVHTTP_REQ_POST;
   const Answer refused = answer(request, post, header("Host"), header("X-Token"));

@@ -9,6 +9,7 @@
 #include <set>
 #include <sstream>
 
+#include "harness/base/assertion_files.h"
 #include "harness/hosts/agent/network.h"
 #include "harness/hosts/guard/file_guard.h"
 #include "harness/hosts/ssh/proof.h"
@@ -58,6 +59,9 @@ Status log_in(const SshOptions& options, size_t index, SshSite& made) {
   host.storage_log = options.logs / (storage_of(host.name) + ".log");
   if (const auto done = made.site.machine->run({"mkdir", host.directory.string()}); !done)
     return tl::unexpected(done.error());
+  if (std::filesystem::exists(options.logs / kAssertionsFolder)) {
+    if (const auto done = machine->collect_assertions(); !done) return tl::unexpected(done.error());
+  }
   return machine->addresses().map(
       [&made](std::set<std::string>&& addresses) { made.addresses = std::move(addresses); });
 }

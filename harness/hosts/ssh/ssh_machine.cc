@@ -7,6 +7,7 @@
 #include <iterator>
 #include <sstream>
 
+#include "harness/base/assertion_files.h"
 #include "harness/base/program.h"
 #include "harness/hosts/ssh/protocol.h"
 
@@ -53,6 +54,7 @@ Machine::Result<std::string> SshMachine::run(const Words& argv, const std::strin
 std::vector<ProcessEnd> SshMachine::reap() {
   std::vector<ProcessEnd> ends = agent_.reap();
   if (ends.empty()) return ends;
+  follow_assertions();
   copy_logs();
   copy_change_log();
   return ends;
@@ -99,6 +101,21 @@ Machine::Result<void> SshMachine::stop_listening() {
   return link_->request({"unlisten", options_.name}).map([](const std::string&) {});
 }
 
+Machine::Result<void> SshMachine::collect_assertions() {
+  return agent_.run({"mkdir", "-m", "1777", fmt::format("{}/{}", folder(), kAssertionsFolder)}, "")
+      .map([this](const std::string&) { collects_assertions_ = true; });
+}
+
+// Programs may add files of their own, so the host has to be asked for the names.
+void SshMachine::follow_assertions() {
+  if (!collects_assertions_) return;
+  std::istringstream names(agent_.run({"ls", fmt::format("{}/{}", folder(), kAssertionsFolder)}, "").value_or(""));
+  for (std::string name; std::getline(names, name);) {
+    if (name.starts_with(options_.name) && name.find('/') == std::string::npos)
+      follow(fmt::format("{}/{}", kAssertionsFolder, name));
+  }
+}
+
 void SshMachine::follow(const std::string& file) {
   const std::lock_guard lock(copying_);
   if (copied_.emplace(file, 0).second) std::ofstream(options_.logs / file, std::ios::app);
@@ -141,6 +158,7 @@ void SshMachine::copy_logs_until(std::future<void> stopped) {
   constexpr int kRoundsForChanges = 10;
   for (int round = 1; stopped.wait_for(kInterval) == std::future_status::timeout; ++round) {
     (void)agent_.pid(options_.name);  // any request serves as a heartbeat for the agent
+    if (round % kRoundsForChanges == 0) follow_assertions();
     copy_logs();
     if (round % kRoundsForChanges == 0) copy_change_log();
   }

@@ -2,6 +2,7 @@
 // logs while they grow. The requests for logs also serve as heartbeats, for both the agent and the harness.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <filesystem>
 #include <future>
@@ -60,6 +61,8 @@ class SshMachine : public Machine {
   Result<ClockOffsets> measure_clocks();
 
   Result<void> confine_nodes(const std::vector<std::filesystem::path>& may_change);  // see agent/agent.h
+  // From now on nodes get files for their assertions, which are copied to the folder of that name beside the logs.
+  Result<void> collect_assertions();
 
   // ---- The functions of agent/network.h, on the host.
   Result<std::set<std::string>> addresses();
@@ -71,6 +74,7 @@ class SshMachine : public Machine {
   std::optional<uint64_t> copy_back(const std::string& file, uint64_t offset);
   void copy_logs();
   void copy_change_log();
+  void follow_assertions();
   void copy_logs_until(std::future<void> stopped);
 
   const Options options_;
@@ -78,6 +82,7 @@ class SshMachine : public Machine {
   const std::shared_ptr<AgentLink> link_;
   AgentMachine agent_;
   Shipping shipping_;
+  std::atomic<bool> collects_assertions_ = false;
   std::mutex copying_;                      // guards copied_, settled_changes_ and the local logs
   std::map<std::string, uint64_t> copied_;  // how many bytes have been copied of each file in folder(), by its name
   uint64_t settled_changes_ = 0;            // the length of the change log's prefix that is final and already copied

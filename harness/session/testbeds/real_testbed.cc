@@ -112,13 +112,12 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
   std::unique_ptr<Scratch> disks;
   tl::expected<std::unique_ptr<RealHosts>, std::string> hosts;
   const LocalHosts* on_this_machine = nullptr;
-  std::filesystem::path assertions;
+  const std::filesystem::path assertions = system.traits().folder.empty() ? "" : create_assertions_folder(directory);
   FileGuard guard_of_clients;
   if (settings.ssh.hosts.empty()) {
     auto other = other_folder_for_data(directory, note);
     if (!other) return tl::unexpected(other.error());
     disks = std::move(*other);
-    if (!system.traits().folder.empty()) assertions = create_assertions_folder(directory);
     std::optional<GuardScope> with_outputs = plan;
     if (with_outputs && !assertions.empty()) with_outputs->outputs = {assertions};
     if (with_outputs && system.traits().folder.empty())  // built-in nodes write their change logs there

@@ -1,6 +1,7 @@
 #include "harness/systems/program/requests.h"
 
 #include <fmt/format.h>
+#include <strings.h>
 
 #include <algorithm>
 #include <charconv>
@@ -113,7 +114,7 @@ Value value_of(const Reply& reply) {
   }
 }
 
-constexpr int64_t kFine = 200, kElsewhere = 300, kNotFound = 404, kBroken = 500;  // statuses of HTTP
+constexpr int64_t kFine = 200, kAccepted = 202, kElsewhere = 300, kNotFound = 404, kBroken = 500;  // statuses of HTTP
 
 Value error_line(bool definite, std::string why) {
   if (definite) return Map{{"type", "fail"}, {"refused", true}, {"error", std::move(why)}};
@@ -169,7 +170,7 @@ Value answer_line(const Requests& requests, DataType data, std::string_view f, c
     return success_line(data, f, f == "cas" && answer.kind == Reply::Kind::kNull ? false : value_of(answer), own);
   }
   if (answer.integer == kNotFound && (f == "read" || f == "delete")) return success_line(data, f, Value(), {});
-  if (answer.integer < kFine || answer.integer >= kElsewhere) {
+  if (answer.integer < kFine || answer.integer == kAccepted || answer.integer >= kElsewhere) {
     std::string why = fmt::format("HTTP status {}: {}", answer.integer, answer.text.substr(0, kShown));
     if (f == "cas" && names_http_error(requests.mismatch_errors, answer.integer, answer.text))
       return mismatch_line(std::move(why));
@@ -250,6 +251,18 @@ std::vector<KnownRequest> known_requests(std::string_view workload) {
   if (workload == "g-set") return {kAdd, kMembers};
   if (workload == "log") return {{"append", "XADD {key} 0-* record {value}"}, {"read", "XRANGE {key} - +"}};
   return {};
+}
+
+bool sends_scripts(const Requests& requests) {
+  for (const auto& [type, data] : requests.data) {
+    for (const auto& [operation, text] : data.templates) {
+      const Request words = split_request(Protocol::kRedis, text);
+      for (const char* command : {"EVAL", "EVALSHA", "FCALL"}) {
+        if (!words.empty() && strcasecmp(words.front().c_str(), command) == 0) return true;
+      }
+    }
+  }
+  return false;
 }
 
 Request split_request(Protocol protocol, const std::string& text) {

@@ -39,6 +39,9 @@ struct KnownRequest {
 };
 std::vector<KnownRequest> known_requests(std::string_view workload);
 
+// True if one of the templates runs a script or a function in Redis.
+bool sends_scripts(const Requests& requests);
+
 // Says why `text` is not a valid template for `operation`; empty if the template is valid.
 std::string template_error(Requests::Protocol protocol, std::string_view operation, const std::string& text);
 

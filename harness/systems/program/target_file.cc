@@ -413,6 +413,8 @@ std::string read_client(Fields& client, TargetFile& target) {
       }
     }
   }
+  if (!client.table().contains("definite_errors") && sends_scripts(requests))
+    requests.definite_errors = definite_errors_of_redis_scripts();
   return client.error();
 }
 

@@ -60,6 +60,18 @@ TEST(ReconcileLibrary, EachSymptomIsOneShrunkFindingWithoutAdvice) {
   EXPECT_THAT(reconciles(set_with_two_bugs(), kQuick).message(), HasSubstr("must show {milk}"));
 }
 
+TEST(ReconcileLibrary, AFailedExpectationInTheAdapterIsAFinding) {
+  Adapter<Set> adapter = set_adapter();
+  adapter.merge = [](Set& set, const Set& other) {
+    EXPECT_TRUE(other.items().empty()) << "this failure is intended";
+    set.merge(other);
+  };
+  Options options = kQuick;
+  options.isolate = true;
+  EXPECT_THAT(check(adapter, options).text, HasSubstr("this failure is intended"));
+  EXPECT_FALSE(testing::GTEST_FLAG(throw_on_failure));
+}
+
 TEST(ReconcileLibrary, KnownFindingsDoNotCount) {
   Options options = kQuick;
   options.known = {"*: missing value after *"};

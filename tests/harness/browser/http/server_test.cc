@@ -205,5 +205,22 @@ TEST(HttpListener, NamesThatBelongToOthersAreNotItsOwn) {
   EXPECT_FALSE(six->answers_to("shop.example" + six->address().substr(six->address().rfind(':'))));
 }
 
+// A socket belongs to the user who created it.
+TEST(HttpListener, AdmitsOtherUsersOnlyAtAnAddressThatWasNamed) {
+  constexpr uid_t kNobody = 65534;
+  for (const std::string address : {"", "127.0.0.1:0"}) {
+    EventLoop loop;
+    auto listener = Listener::open(address);
+    const std::string at = listener->address(), request = "GET / HTTP/1.0\r\nHost: " + at + "\r\n\r\n";
+    Server server(loop.base(), std::move(*listener));
+    server.get("/", [](const Request&) { return html("a page"); });
+    EXPECT_THAT(Caller(loop, at, request).heard(), HasSubstr("a page"));
+    if (seteuid(kNobody) != 0) continue;  // only root can be somebody else
+    Caller stranger(loop, at, request);
+    ASSERT_EQ(seteuid(0), 0);
+    EXPECT_THAT(stranger.heard(), HasSubstr(address.empty() ? "only the user who started it" : "a page"));
+  }
+}
+
 }  // namespace
 }  // namespace harness::http

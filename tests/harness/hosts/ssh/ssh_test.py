@@ -388,6 +388,20 @@ def test_a_node_changes_no_file_of_its_host(lab: Lab, faults: str) -> None:
     assert (orders / "all").read_text() == "precious"
 
 
+@on_hosts(1, tier=pytest.mark.slow)
+def test_a_failed_assertion_on_a_host_makes_the_run_invalid(lab: Lab) -> None:
+    (lab.folder / "target").mkdir()
+    write_opaque_target(lab.folder / "target", "{data}", "{data}")
+    report = {"message": "the log is sorted", "display_type": "Always", "assert_type": "always", "hit": True, "condition": False}
+    (lab.folder / "target/failed.json").write_text(json.dumps({"antithesis_assert": report}) + "\n")
+    target = lab.folder / "target/store.toml"
+    fail = '"sh", "-c", "cat $0 >$ANTITHESIS_SDK_LOCAL_OUTPUT; exec \\"$@\\"", "{folder}/failed.json", '
+    target.write_text(target.read_text().replace("command = [", "command = [" + fail, 1))
+    (lab.folder / "run.txt").write_text("# workload=register time-limit=1s\n@0.1s p0 register.write register:1 via n1\n")
+    lab.finish(lab.start("run", *lab.flags(), "--target", target, "--schedule", "run.txt"), 1)
+    assert "the log is sorted" in (lab.latest / "results.json").read_text()
+
+
 @on_hosts(3, tier=pytest.mark.slow)
 def test_a_built_in_node_accepts_no_debug_command_from_others(lab: Lab) -> None:
     harness = lab.start("run", *lab.flags(), "--nemesis", "none", "--time-limit", "10m", "--rate", "5")

@@ -115,6 +115,11 @@ TEST(Requests, OnlyKnownErrorsOfRedisSayThatNothingHappened) {
   }
 }
 
+TEST(Requests, AWriteThatWasOnlyAcceptedHasAnUnknownOutcome) {
+  EXPECT_EQ(outcome_of_write(http_requests(), http_answer(202, R"({"ok":true})")), EventType::kInfo);
+  EXPECT_EQ(outcome_of_write(http_requests(), http_answer(201, R"({"ok":true})")), EventType::kOk);
+}
+
 TEST(Requests, ATargetFileSaysWhichErrorsAreDefinite) {
   Requests redis = redis_requests(), http = http_requests();
   redis.definite_errors = {"ERR not the leader"};

@@ -106,6 +106,16 @@ TEST_F(TargetFileTest, SaysWhichErrorsAreDefinite) {
   const std::string redis = kWithoutClient + std::string("protocol = 'redis'\n");
   EXPECT_FALSE(read(redis)->requests.definite_errors.empty());
   EXPECT_TRUE(read(redis + "definite_errors = []")->requests.definite_errors.empty());
+  const auto is_definite = [&](const std::string& more, const char* error) {
+    return std::ranges::count(read(redis + more)->requests.definite_errors, error) == 1;
+  };
+  EXPECT_TRUE(is_definite("", "WRONGTYPE"));
+  for (const std::string command : {"EVAL", "evalsha", "FCALL"}) {
+    const std::string script = "register.write = '" + command + " store 1 {key} {value}'\n";
+    EXPECT_FALSE(is_definite(script, "WRONGTYPE")) << "a script may have written before it failed";
+    EXPECT_TRUE(is_definite(script, "MOVED"));
+    EXPECT_TRUE(is_definite(script + "definite_errors = ['WRONGTYPE']", "WRONGTYPE"));
+  }
   EXPECT_EQ(read(redis + "definite_errors = ['NOLEADER']")->requests.definite_errors,
             std::vector<std::string>{"NOLEADER"});
   EXPECT_EQ(error_of(redis + "definite_errors = ['-MOVED']"),
