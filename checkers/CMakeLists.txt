@@ -140,14 +140,6 @@ warm_sources(checkers
   linear/could_have_held.cc
   linear/finding.cc
   linear/search_finding.cc
-  live/cart.cc
-  live/context_reads.cc
-  live/counter.cc
-  live/linearizable.cc
-  live/live.cc
-  live/register.cc
-  live/sessions.cc
-  live/siblings.cc
   quiet/contents.cc
   quiet/quiet_writes.cc
   quorum/quorum_cart.cc

@@ -17,7 +17,6 @@ namespace checkers {
 
 struct CheckerInput;
 struct DurabilityTally;
-class LiveChecker;
 struct Operation;
 struct QuorumTally;
 class Semantics;
@@ -76,8 +75,6 @@ struct KindRules {
 
   // The checkers of its runs, besides those that check every run. The first one checks the values that reads return.
   std::vector<std::string_view> checkers = {};
-  // Those that check a run while it goes on. A function returns null if its checker does not fit the settings.
-  std::vector<std::unique_ptr<LiveChecker> (*)(const TestInfo&)> live_checkers = {};
   void (*check_stale_reads)(const CheckerInput&, QuorumTally&) = nullptr;  // for the checker `quorum-reads`
   std::optional<DurabilityRule> durability = {};                           // empty if its own checkers look for losses
   // The keys that an operation writes, or reads at the end, if they stand inside its value.

@@ -4,7 +4,6 @@
 #include "checkers/datatypes/kind_rules.h"
 #include "checkers/datatypes/semantics.h"
 #include "checkers/kinds/shared.h"
-#include "checkers/live/live.h"
 #include "checkers/quorum/quorum_reads.h"
 
 namespace checkers::kinds {
@@ -60,7 +59,6 @@ KindRules counter() {
   return {.name = "counter",
           .describe = describe_as<Increment, Op::kAdd>,
           .checkers = {"counter", "convergence", "quorum-reads", "quiet-writes"},
-          .live_checkers = {live_counter},
           .check_stale_reads = judge_counter_reads,
           .promises = counter_promises,
           .define_promises = define_counter_promises,

@@ -10,7 +10,6 @@
 #include "checkers/datatypes/semantics.h"
 #include "checkers/formats/syntax/value_ids.h"
 #include "checkers/kinds/shared.h"
-#include "checkers/live/live.h"
 #include "checkers/quorum/quorum_reads.h"
 
 namespace checkers::kinds {
@@ -196,7 +195,6 @@ KindRules cart() {
   return {.name = "cart",
           .describe = describe_on_items,
           .checkers = {"cart", "convergence", "quorum-reads", "quiet-writes"},
-          .live_checkers = {live_cart},
           .check_stale_reads = judge_cart_reads,
           .promises = cart_promises,
           .define_promises = [](const TestInfo&, const PromiseLimits& limits,
@@ -214,7 +212,6 @@ KindRules set() {
       .name = "set",
       .describe = describe_on_items,
       .checkers = {"set", "convergence", "strong-set", "quorum-reads", "quiet-writes"},
-      .live_checkers = {live_cart},
       .check_stale_reads = judge_cart_reads,
       .promises = set_promises,
       .define_promises =

@@ -9,7 +9,6 @@
 #include "checkers/durability/tally.h"
 #include "checkers/kinds/key_writes.h"
 #include "checkers/kinds/shared.h"
-#include "checkers/live/live.h"
 #include "checkers/quorum/quorum_reads.h"
 
 namespace checkers::kinds {
@@ -129,7 +128,6 @@ KindRules registers() {
       .describe = describe_on_key,
       .checkers = {"siblings", "convergence", "deletions", "sessions", "quorum-reads", "linearizable", "durability",
                    "quiet-writes", "regular", "safe", "staleness"},
-      .live_checkers = {live_register, live_siblings, live_context_reads, live_sessions, live_linearizable},
       .check_stale_reads = judge_register_reads,
       .durability = DurabilityRule{kRegisterDurability,
                                    [](DurabilityTally& tally) { judge_each_end(tally, judge_register_end, false); }},

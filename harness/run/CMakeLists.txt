@@ -1,6 +1,7 @@
 target_sources(harness_lib PRIVATE
   base/hosts_thread.cc
   base/node_log.cc
+  base/live_check.cc
   base/recorder.cc
   clients/clients.cc
   clients/cut_answers.cc

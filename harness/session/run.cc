@@ -44,12 +44,8 @@ using checkers::Verdict;
 
 namespace {
 
-std::string live_note(const Recorder::Live& live, bool stopped_early) {
-  if (live.checkers.empty())
-    return "Live checking: none of the guarantees of these settings can be checked during the run.";
-  std::string note = fmt::format("Live checking ({}): {} reads checked during the run, at most {} entries in memory, ",
-                                 fmt::join(live.checkers, ", "), with_commas(live.judged),
-                                 with_commas(static_cast<int64_t>(live.remembered)));
+std::string live_note(const LiveCheck::State& live, bool stopped_early) {
+  std::string note = fmt::format("Live checking: {} during the run, ", checkers::count(live.checks, "check"));
   if (!live.violation) return note + "no violation.";
   note += fmt::format("{} found {}: {}", live.failed_checker, live.violation->title(), live.violation->explanation);
   return stopped_early ? note + " The run was stopped early at that point." : note;

@@ -102,8 +102,8 @@ struct RunSettings {
   bool keep_running = false;               // leave the cluster up after the verdict until ctrl-C
   // If set, the run is shown in a browser at this address. An empty string means the default address.
   std::optional<std::string> dashboard;
-  bool live = false;       // run the live checkers while the run goes on
-  bool fail_fast = false;  // end the run when a live checker finds a violation
+  bool live = false;       // check the history while the run goes on
+  bool fail_fast = false;  // end the run when such a check finds a violation
   bool verbose = false;
   std::string typed_command;  // a command other than `run` that has started the run, without its seed; or empty
 };

@@ -26,7 +26,6 @@ add_executable(checkers_test
   linear/brute_force.cc
   linear/list_append_property_test.cc
   linear/mismatches_test.cc
-  live/live_test.cc
   common/operations_test.cc
   oracle_cases.cc
   base/packed_test.cc

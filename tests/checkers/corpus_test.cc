@@ -10,7 +10,6 @@
 #include <set>
 
 #include "checkers/history_file.h"
-#include "checkers/live/live.h"
 #include "checkers/operations.h"
 #include "tests/checkers/random.h"
 #include "tests/checkers/scenario.h"
@@ -107,11 +106,19 @@ TEST_P(GoodHistory, GetsTheVerdictsThatItNames) {
 
 TEST_P(GoodHistory, IsNotRejectedWhileItGoesOn) {
   const Example example = load("good", GetParam());
-  LiveJudge live(example.history.test);
-  for (const NodeExit& exit : example.history.exits) live.add(exit);
-  for (const Event& event : example.history.events) live.add(event);
-  EXPECT_EQ(live.failed_checker(), nullptr)
-      << live.failed_checker()->name() << ": " << live.failed_checker()->violation()->explanation;
+  const History& whole = example.history;
+  for (size_t length = 1; length <= whole.events.size(); ++length) {
+    const Nanos now = whole.events[length - 1].time;
+    if (now >= whole.phase_time("heal").value_or(Nanos::max())) break;
+    History so_far;
+    so_far.test = whole.test;
+    so_far.events.assign(whole.events.begin(), whole.events.begin() + static_cast<ptrdiff_t>(length));
+    const auto is_past = [now](const auto& record) { return record.time <= now; };
+    std::ranges::copy_if(whole.phases, std::back_inserter(so_far.phases), is_past);
+    std::ranges::copy_if(whole.exits, std::back_inserter(so_far.exits), is_past);
+    const Judgement judgement = judge(so_far, {});
+    ASSERT_NE(judgement.verdict, Verdict::kInvalid) << "after " << length << " events:\n" << told(judgement);
+  }
 }
 
 std::vector<std::string> all_names() {

@@ -9,7 +9,6 @@
 #include <cassert>
 
 #include "checkers/history_file.h"
-#include "harness/report/wording.h"
 
 namespace harness {
 
@@ -36,18 +35,6 @@ Recorder::Recorder(checkers::TestInfo test, const Loop& loop) : Recorder(-1, {},
 Recorder::~Recorder() {
   if (writer_.joinable()) (void)finish();
   if (fd_ >= 0) close(fd_);
-}
-
-void Recorder::judge_live() {
-  assert(next_index_ == 0 && "the live checkers see every event");
-  std::lock_guard lock(mutex_);
-  judge_ = std::make_unique<checkers::LiveJudge>(history_.test);
-  live_.checkers = judge_->names();
-}
-
-Recorder::Live Recorder::live() const {
-  std::lock_guard lock(mutex_);
-  return live_;
 }
 
 int64_t Recorder::add(checkers::Event event) {
@@ -92,9 +79,8 @@ void Recorder::push(Item item) {
   if (discards_) return;
   if (fd_ < 0) {
     take(std::move(item), nullptr);
-    if (!judge_) return;
-    std::lock_guard lock(mutex_);
-    return note_live();
+    if (live_) live_->offer(history_);
+    return;
   }
   std::lock_guard lock(mutex_);
   pending_.push_back(std::move(item));
@@ -148,21 +134,11 @@ void Recorder::write_loop() {
     for (Item& item : batch) take(std::move(item), &lines);
     batch.clear();
     write_out(lines);
+    if (live_) live_->offer(history_);
     lock.lock();
-    note_live();
     busy_ = false;
     settled_.notify_all();
   }
-}
-
-// The caller must hold the lock.
-void Recorder::note_live() {
-  if (judge_ == nullptr) return;
-  live_.judged = judge_->judged();
-  live_.remembered = std::max(live_.remembered, judge_->remembered());
-  if (live_.violation || judge_->failed_checker() == nullptr) return;
-  live_.failed_checker = shown_name(judge_->failed_checker()->name(), history_.test);
-  live_.violation = judge_->failed_checker()->violation();
 }
 
 void Recorder::take(Item item, std::string* lines) {
@@ -172,7 +148,6 @@ void Recorder::take(Item item, std::string* lines) {
   };
   if (auto* event = std::get_if<checkers::Event>(&item)) {
     assert(event->index == std::ssize(history_.events) && "the index of an event is its position in the history");
-    if (judge_ != nullptr) judge_->add(*event);
     keep(std::move(*event), history_.events);
   } else if (auto* phase = std::get_if<checkers::Phase>(&item)) {
     keep(std::move(*phase), history_.phases);
@@ -181,7 +156,6 @@ void Recorder::take(Item item, std::string* lines) {
   } else if (auto* dump = std::get_if<checkers::Dump>(&item)) {
     keep(std::move(*dump), history_.dumps);
   } else if (auto* exit = std::get_if<checkers::NodeExit>(&item)) {
-    if (judge_ != nullptr) judge_->add(*exit);
     keep(std::move(*exit), history_.exits);
   } else if (auto* late = std::get_if<Lateness>(&item)) {
     if (lines != nullptr) *lines += checkers::lateness_line(late->time, late->lateness, late->withheld, late->stalls);

@@ -1,6 +1,6 @@
 // Records the history of a run: in memory for the checkers, and in history.jsonl, so that even a killed run leaves a
-// readable file. A background thread formats and writes each record within the time kFlush. That thread can also check
-// the records as they arrive (the live checkers). If no file is written, there is no background thread.
+// readable file. A background thread formats and writes each record within the time kFlush. That thread also starts
+// the checks of --live. If no file is written, there is no background thread.
 #pragma once
 
 #include <condition_variable>
@@ -15,8 +15,8 @@
 #include <vector>
 
 #include "checkers/history.h"
-#include "checkers/live/live.h"
 #include "harness/base/loop.h"
+#include "harness/run/base/live_check.h"
 
 namespace harness {
 
@@ -41,20 +41,11 @@ class Recorder {
   Recorder(const Recorder&) = delete;
   Recorder& operator=(const Recorder&) = delete;
 
-  // Turns on the live checkers, which check each record as it is written. Call this before the first record.
-  void judge_live();
+  // Has the history checked while it grows. Call this before the first record.
+  void check_live() { live_.emplace(); }
+  LiveCheck::State live() const { return live_ ? live_->state() : LiveCheck::State(); }
   // Drops all further records, so that a cluster can run for days without its history growing.
   void discard_records() { discards_ = true; }
-  // The findings of the live checkers so far. `checkers` is empty if none of the run's guarantees can be checked while
-  // the run is in progress.
-  struct Live {
-    std::vector<std::string> checkers;
-    int64_t judged = 0;                          // the number of reads checked
-    size_t remembered = 0;                       // the most items that the live checkers kept in memory
-    std::string failed_checker;                  // the checker that found the first violation
-    std::optional<checkers::Witness> violation;  // the first violation that was found
-  };
-  Live live() const;
 
   // Makes the current moment time zero of the run's history.
   void start_clock() { start_ = loop_.now(); }
@@ -98,7 +89,6 @@ class Recorder {
   void push(Item item);
   void write_loop();
   void take(Item item, std::string* lines);
-  void note_live();
   void write_out(const std::string& lines);
 
   const int fd_ = -1;  // -1: no file
@@ -108,8 +98,8 @@ class Recorder {
   SteadyClock::time_point stamped_ = start_;  // when the latest record was made
   int64_t next_index_ = 0;
   bool discards_ = false;
-  checkers::History history_;                   // owned by the writer thread while that thread is busy
-  std::unique_ptr<checkers::LiveJudge> judge_;  // owned by the writer thread while that thread is busy
+  checkers::History history_;  // owned by the writer thread while that thread is busy
+  std::optional<LiveCheck> live_;
 
   mutable std::mutex mutex_;
   std::condition_variable wake_;     // tells the writer that there is work
@@ -119,7 +109,6 @@ class Recorder {
   bool hurry_ = false;
   bool stop_ = false;
   std::string error_;
-  Live live_;
   std::thread writer_;
 };
 

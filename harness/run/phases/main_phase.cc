@@ -36,10 +36,10 @@ void MainPhase::tick() {
   run_.display.show(phase, phase == "main" ? std::optional(left) : std::nullopt);
 }
 
-// Reports the first violation that the live checkers find.
+// Reports the first violation that is found during the run.
 void MainPhase::look_for_violation() {
   if (!run_.settings.live || violation_reported_) return;
-  const Recorder::Live live = run_.recorder.live();
+  const LiveCheck::State live = run_.recorder.live();
   if (!live.violation) return;
   violation_reported_ = true;
   run_.stopped_early = run_.settings.fail_fast;

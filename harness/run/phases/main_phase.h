@@ -15,7 +15,7 @@ class MainPhase {
  public:
   explicit MainPhase(RunContext& run) : run_(run) {}
 
-  // Fails if the history cannot be written. The progress display and the live checkers go on after the call.
+  // Fails if the history cannot be written. The progress display and the reports of --live go on after the call.
   tl::expected<void, std::string> run();
   void end_early() { load_ended_ = true; }
 
