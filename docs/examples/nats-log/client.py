@@ -19,8 +19,6 @@ STREAM = "logs"
 parser = argparse.ArgumentParser()
 parser.add_argument("--timeout", type=float, default=2, help="seconds for an operation, with all of its requests")
 parser.add_argument("--create-stream", metavar="ADDRESS", help="creates the stream, and exits")
-parser.add_argument("--is-leader", metavar="ADDRESS", help="exits with 0 if the node --name leads the stream")
-parser.add_argument("--name")
 flags = parser.parse_args()
 deadline = time.monotonic() + flags.timeout  # for the current operation
 
@@ -129,7 +127,8 @@ def serve() -> None:
             if address not in connections:
                 connections[address] = Connection(address)
             if operation["f"] == "is-leader":
-                outcome = {"type": "ok", "value": leader_of(connections[address]) == operation["node"]}
+                leader = manage(connections[address], "INFO", "").get("cluster", {}).get("leader")
+                outcome = {"type": "ok", "value": leader == operation["node"]}
             elif operation["f"] == "read":
                 outcome = read(connections[address], subject)
             elif operation["f"] == "watch":
@@ -147,14 +146,8 @@ def manage(connection: Connection, verb: str, body: str) -> Json:
     return {"error": {"description": f"status {message.status}"}} if message.status else dict(json.loads(message.body))
 
 
-def leader_of(connection: Connection) -> Any:
-    return manage(connection, "INFO", "").get("cluster", {}).get("leader")
-
-
 if flags.create_stream:
     stream = {"name": STREAM, "subjects": [f"{STREAM}.>"], "num_replicas": 3, "storage": "file", "allow_direct": True}
     sys.exit(manage(Connection(flags.create_stream), "CREATE", json.dumps(stream)).get("error", {}).get("description"))
-elif flags.is_leader:
-    sys.exit(leader_of(Connection(flags.is_leader)) != flags.name)
 else:
     serve()
