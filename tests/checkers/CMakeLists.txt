@@ -47,9 +47,10 @@ add_executable(checkers_test
   collections/log_test.cc
   collections/watch_test.cc
   collections/kafka_test.cc)
-# This file must see only the headers that it includes.
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS corpus/synthetic.tar.xz)
+file(ARCHIVE_EXTRACT INPUT ${CMAKE_CURRENT_SOURCE_DIR}/corpus/synthetic.tar.xz DESTINATION ${CMAKE_CURRENT_BINARY_DIR})
 target_compile_definitions(checkers_test PRIVATE HISTORIES_DIR="${CMAKE_CURRENT_SOURCE_DIR}/histories"
-  CORPUS_DIR="${CMAKE_CURRENT_SOURCE_DIR}/corpus")
+  CORPUS_DIR="${CMAKE_CURRENT_SOURCE_DIR}/corpus" UNPACKED_DIR="${CMAKE_CURRENT_BINARY_DIR}")
 target_link_libraries(checkers_test PRIVATE checkers nlohmann_json::nlohmann_json rapidcheck rapidcheck_gtest GTest::gtest_main)
 allocate_by_jemalloc(checkers_test)
 discover_tests(checkers_test)
@@ -60,7 +61,8 @@ add_subdirectory(weak)
 add_subdirectory(damaged)
 
 add_test(NAME Edn.IsReadByClojureAsJepsenReadsIt
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/formats/read_by_clojure.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR})
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/formats/read_by_clojure.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}
+          ${CMAKE_CURRENT_BINARY_DIR}/synthetic)
 set_tests_properties(Edn.IsReadByClojureAsJepsenReadsIt PROPERTIES SKIP_RETURN_CODE 77 LABELS slow TIMEOUT 300)
 
 # The same comparisons with brute force on more cases: for `bin/test --long`.

@@ -35,7 +35,8 @@ std::vector<Known> known() {
 }
 
 tl::expected<History, ReadError> read(const std::string& file) {
-  std::ifstream in(std::string(CORPUS_DIR) + "/" + file, std::ios::binary);
+  const std::string folder = file.starts_with("synthetic/") ? UNPACKED_DIR : CORPUS_DIR;
+  std::ifstream in(folder + "/" + file, std::ios::binary);
   return read_history(in);
 }
 

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# read_by_clojure.sh HARNESS TREE: checks the output of `harness convert --to edn` with Clojure's own EDN reader, which
+# read_by_clojure.sh HARNESS TREE SYNTHETIC: checks the output of `harness convert --to edn` with Clojure's EDN reader, which
 # Jepsen, Knossos and Elle use. The output must be a history as those tools expect it, and EDN input must keep its
 # meaning. If JEPSEN_CLASSPATH names jepsen.history and its dependencies, that library must accept each history too.
 # Exits 77 (skipped) without Java or Clojure (Debian: clojure).
 set -euo pipefail
-harness=$1 tree=$2
+harness=$1 tree=$2 synthetic=$3 # the folder from corpus/synthetic.tar.xz
 clojure=/usr/share/java
 if [[ -z $(type -P java) || ! -e $clojure/clojure.jar ]]; then
   echo 'skipped: neither java nor /usr/share/java/clojure.jar (Debian: clojure)'
@@ -25,7 +25,7 @@ cat >"$folder/all-kinds.edn" <<'EDN'
  {:process 2, :type :fail, :f :write, :value #inst "2026-01-02T03:04:05.678-00:00", :index 6, :time 11, :x 1.5M, :y -2.5e-7, :z #uuid "f81d4fae-7dec-11d0-a765-00a0c91e6bf6"}]
 EDN
 
-for history in "$tree"/tests/checkers/histories/bad/*.jsonl "$tree"/tests/checkers/corpus/synthetic/reg-*.jsonl; do
+for history in "$tree"/tests/checkers/histories/bad/*.jsonl "$synthetic"/reg-*.jsonl; do
   "$harness" convert "$history" --to edn --output "$folder/written/$(basename "$history" .jsonl).edn" 2>>"$folder/notes"
 done
 for history in "$folder/all-kinds.edn" "$tree"/tests/checkers/corpus/knossos/*/*/*.edn; do
