@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from support.programs import ANY_VERDICT, BAD_INPUT, TREE, listed
+from support.programs import ANY_VERDICT, BAD_INPUT, TREE, listed, needs_simulated_targets
 
 pytestmark = pytest.mark.together
 
@@ -42,24 +42,36 @@ def quoted(text: str) -> set[str]:
 
 
 def common_faults() -> dict[str, list[str]]:
-    """The cells `--sim` and "in `all`" of each nemesis in the first table of faults.md."""
-    rows = rows_under("docs/reference/faults.md", "| `--nemesis` | what happens | `--sim`")
+    """The cells "simulated nodes", "simulated databases" and "in `all`" of each nemesis in the first table of faults.md."""
+    rows = rows_under("docs/reference/faults.md", "| `--nemesis` | what happens | simulated nodes |")
     return {name: row[2:] for row in rows for name in quoted(row[0])}
 
 
 def test_the_table_of_faults_says_which_are_simulated_and_which_can_be_aimed(harness):
     exceptions = re.search(r"in the first table except (.*?)\.", page_text("docs/reference/faults.md"), re.DOTALL)[1]
-    for name, (simulated, _) in common_faults().items():
+    for name, (simulated, _, _) in common_faults().items():
         flags = f"run --sim --nemesis {name} --time-limit 2s --nemesis-interval 500ms --rate 10 --seed 1"
         harness(flags, expect=BAD_INPUT if simulated == "no" else ANY_VERDICT)
         if simulated != "no":
             harness(f"{flags} --aim one", expect=BAD_INPUT if name in quoted(exceptions) else ANY_VERDICT)
 
 
+def test_the_table_of_faults_says_which_work_for_simulated_databases(harness, folder):
+    """The nodes exit at once, so a run that is not refused ends with the code for a cluster that does not start."""
+    needs_simulated_targets()
+    (folder / "store.toml").write_text("""
+        workloads = ["register"]
+        node.command = ["false"]
+        client.protocol = "redis"
+        fault.nothing.begin = ["true"]""")
+    for name, (_, simulated, _) in common_faults().items():
+        harness(f"run --sim --target store.toml --nemesis {name}", expect=BAD_INPUT if simulated == "no" else 255)
+
+
 def test_the_table_of_faults_says_which_are_in_all_when_simulated(harness):
     harness("run --sim --nemesis all --time-limit 60s --rate 5 --seed 1", expect=ANY_VERDICT)
     faults = common_faults()
-    assert faults.keys() & harness.history()[0]["nemesis"] == {name for name in faults if faults[name][1] == "yes"}
+    assert faults.keys() & harness.history()[0]["nemesis"] == {name for name in faults if faults[name][2] == "yes"}
 
 
 def test_the_layers_of_the_checkers_have_a_folder_for_each():
