@@ -2,10 +2,11 @@ include(GoogleTest)
 
 # discover_tests(PROGRAM [PROPERTY VALUE]…): registers the tests of a program. SLOW_ or LONG_ in a test's name gives its tier.
 # The program is asked for its tests after the build, which can take long on a busy machine.
+# A COST makes ctest start the slow tests first. Many wait for real clusters, which would leave the processors idle at the end.
 function(discover_tests program)
   set(each ${program} DISCOVERY_TIMEOUT 120 TEST_FILTER)
   gtest_discover_tests(${each} -*SLOW_*:*LONG_* PROPERTIES LABELS quick ${ARGN})
-  gtest_discover_tests(${each} *SLOW_*-*LONG_* PROPERTIES LABELS slow ${ARGN} TIMEOUT 900)
+  gtest_discover_tests(${each} *SLOW_*-*LONG_* PROPERTIES LABELS slow ${ARGN} TIMEOUT 900 COST 10)
   gtest_discover_tests(${each} *LONG_* PROPERTIES LABELS long ${ARGN} TIMEOUT 1800)
 endfunction()
 

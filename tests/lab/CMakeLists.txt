@@ -3,28 +3,21 @@ if(NOT CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   return()
 endif()
 
-add_test(NAME Lab.NodesMayUseTheirOwnTimers
-  COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/own_timers_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
-set_tests_properties(Lab.NodesMayUseTheirOwnTimers PROPERTIES LABELS slow TIMEOUT 900 RUN_SERIAL TRUE SKIP_RETURN_CODE 77)
+function(add_lab_test name script)
+  add_test(NAME Lab.${name} COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/${script} $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
+  set_tests_properties(Lab.${name} PROPERTIES TIMEOUT 900 ${ARGN})
+endfunction()
 
-add_test(NAME Lab.AsAStudentAndAsATeacher
-  COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/lab_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
-set_tests_properties(Lab.AsAStudentAndAsATeacher PROPERTIES LABELS slow TIMEOUT 900 RUN_SERIAL TRUE)
+add_lab_test(AsAStudentAndAsATeacher lab_test.sh LABELS slow COST 20)
+add_lab_test(PointsComeFromTheWorkAlone cheats_test.sh LABELS slow COST 20)
+add_lab_test(ExportGradesAndAutograder class_test.sh LABELS slow COST 20)
+# It runs alone, because it compares shrunk schedules, and `lab check` shrinks for at most 12 s of wall time.
+add_lab_test(NodesMayUseTheirOwnTimers own_timers_test.sh LABELS slow RUN_SERIAL TRUE SKIP_RETURN_CODE 77)
 
-add_test(NAME Lab.NoSubmissionCostsTheGrader
-  COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/submissions_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
-set_tests_properties(Lab.NoSubmissionCostsTheGrader PROPERTIES LABELS "long;lab" TIMEOUT 900 RUN_SERIAL TRUE COST 80)
-
-# These tests run `lab check`, which has a limit of 20 s of wall time.
-foreach(test PointsComeFromTheWorkAlone:cheats ACheckEndsInTime:time ExportGradesAndAutograder:class)
-  string(REPLACE ":" ";" test ${test})
-  list(GET test 0 name)
-  list(GET test 1 script)
-  add_test(NAME Lab.${name}
-    COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
-  set_tests_properties(Lab.${name} PROPERTIES LABELS slow TIMEOUT 900 RUN_SERIAL TRUE)
-endforeach()
-set_tests_properties(Lab.ACheckEndsInTime PROPERTIES LABELS "long;lab" COST 40)
+# These run alone, because they test the grader's limits of wall time.
+add_lab_test(NoSubmissionCostsTheGrader submissions_test.sh RUN_SERIAL TRUE COST 80)
+add_lab_test(ACheckEndsInTime time_test.sh RUN_SERIAL TRUE COST 40)
+set_tests_properties(Lab.NoSubmissionCostsTheGrader Lab.ACheckEndsInTime PROPERTIES LABELS "long;lab")
 
 # bullseye's Go is older than the 1.18 of Gradescope, which the skeletons need.
 # Exercise 4 comes first, because its autograder installs the Python that restricted.py needs.

@@ -60,9 +60,9 @@ for name, way in WAYS.items():
 sys.exit(f"open: {found}")
 PYTHON
 if "$harness" lab grade 1 --seed 1 --unconfined "$scratch/handed-in" --lab "$lab" 2>&1 | grep "lacks Landlock"; then open="['other-files', 'proc']"; else open="[]"; fi
-says 1 "open: $open" "$harness" lab check
-says 1 "open: $open" "$restricted" namespaces "$harness" lab check
-says 1 "open: ['other-files', 'proc']" "$restricted" namespaces,landlock "$harness" lab check
+says 1 "open: $open" "$harness" lab check --time 10m
+says 1 "open: $open" "$restricted" namespaces "$harness" lab check --time 10m
+says 1 "open: ['other-files', 'proc']" "$restricted" namespaces,landlock "$harness" lab check --time 10m
 # The output of `lab grade` must always tell the teacher which sandbox features the machine lacks.
 says 0 "does not allow namespaces" "$restricted" namespaces "$harness" lab grade --seed 1 --unconfined
 says 254 "accept that with --unconfined" "$restricted" landlock "$harness" lab grade --seed 1
@@ -95,9 +95,9 @@ for line in sys.stdin:
 PYTHON
 }
 merge_with 'load, save = lambda name: open(name).read(), lambda name, text: open(name, "w").write(text)'
-says 1 "✗ 0/3" "$harness" lab check
+says 1 "✗ 0/3" "$harness" lab check --time 10m
 merge_with 'kept = {}; load, save = kept.__getitem__, kept.__setitem__'
-says 1 "KeyError" "$harness" lab check
+says 1 "KeyError" "$harness" lab check --time 10m
 
 # ---- Students' plug-ins for the node
 # This plug-in writes a forged "valid" verdict to every file descriptor, and exits successfully.
@@ -127,12 +127,12 @@ scores 0 "does not name a program"
 # Nodes must not be able to share state through a global variable in a plug-in.
 start 10
 sed -i 's/^  using Part::Part;/  explicit Hints(Node\& own) : Part(own) { static int made = 0; if (++made > 1) throw 1; }/' hints.cc
-says 1 "drops its hint" "$harness" lab check
+says 1 "drops its hint" "$harness" lab check --time 10m
 
 # A plug-in that does nothing violates no guarantee, but must still fail the exercise.
 start 8
 sed -i 's/make<Repair>/make<Part>/' repair.cc
-says 1 "An empty implementation does about as well" "$harness" lab check
+says 1 "An empty implementation does about as well" "$harness" lab check --time 10m
 
 # ---- A cheating schedule: it makes even a correct node fail, and its header tries to enable a planted bug
 start 14

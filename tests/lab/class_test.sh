@@ -8,8 +8,8 @@
 "$harness" lab export students --self-study --lab "$lab" >/dev/null
 # shellcheck disable=SC2016
 (cd students && says 0 "04-two-carts" env PATH=/usr/bin:/bin bash -ec "$(sed -n '/^```sh/,/^```$/{/```/!p}' README.md)")
-(cd students/04-two-carts && says 1 "milk is added at r1" ../bin/harness lab check)
-(cd students && bin/harness lab start 10 >/dev/null && says 1 "drops its hint" bin/harness lab check 10)
+(cd students/04-two-carts && says 1 "milk is added at r1" ../bin/harness lab check --time 10m)
+(cd students && bin/harness lab start 10 >/dev/null && says 1 "drops its hint" bin/harness lab check 10 --time 10m)
 rm -r students/04-two-carts students/10-hinted-handoff
 python3 - students <<'PYTHON'
 import pathlib

@@ -14,7 +14,7 @@ def check(harness, number, what):
     """Returns the output, the item of its story, and the texts of its rows."""
     mistake, = (each for each in table_of(EXERCISES[number] / "solutions/mistakes.toml")["mistake"] if each["what"] == what)
     make_work(EXERCISES[number], mistake, harness.folder / "work")
-    output = harness(f"lab check --work work --step {mistake['step']} --jobs 1", expect=INVALID).stdout
+    output = harness(f"lab check --work work --step {mistake['step']} --jobs 1 --time 10m", expect=INVALID).stdout
     assert len(output.splitlines()) <= 40
     return " ".join(output.split()), re.search(r"The story of (\S+) in cart", output)[1], re.findall(r"\d s  . (.*)", output)
 

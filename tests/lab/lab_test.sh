@@ -33,12 +33,12 @@ says 0 "next hint" "$harness" lab hint 2
 says 254 "hints" "$harness" lab hint 2 9
 
 cd "$scratch/02-unique-names"
-says 1 "prediction.txt has no answer yet" "$harness" lab check
+says 1 "prediction.txt has no answer yet" "$harness" lab check --time 10m
 # Inside a work folder, commands know the exercise and the lab's location without flags.
 says 0 "Names that nobody else has" "$harness" lab list
 says 0 "lab hint 2 2" "$harness" lab hint
 sed -i '1a this is no Python' node.py
-says 1 "SyntaxError: " "$harness" lab check
+says 1 "SyntaxError: " "$harness" lab check --time 10m
 says 0 "SyntaxError: " "$harness" lab grade --seed 1
 
 # Students who work in containers all have the user name "root". `lab start` must still give them different student
@@ -59,18 +59,18 @@ done
 cd "$scratch"
 says 0 "10-hinted-handoff" "$harness" lab start 10 --lab "$lab"
 cd 10-hinted-handoff
-says 1 "cart.add door milk 1" "$harness" lab check
+says 1 "cart.add door milk 1" "$harness" lab check --time 10m
 [[ -s failure.html ]] || fail "a given schedule leaves no picture"
 sed -i 's/node.erase_note(.*/std::vector<int>().at(0) = 1;/' hints.cc
-says 1 "vector::" "$harness" lab check
+says 1 "vector::" "$harness" lab check --time 10m
 sed -i '/kPlug/d' hints.cc
-says 1 "defines no plugin::kPlug" "$harness" lab check
+says 1 "defines no plugin::kPlug" "$harness" lab check --time 10m
 
 # Checks two things. The replay command that `lab check` prints works from outside the work folder. And the check fails
 # if the student's code calls exit().
 cd "$scratch"
 says 0 "08-read-repair" "$harness" lab start 8 --lab "$lab"
-again=$("$harness" lab check 8 --lab "$lab" | sed -n 's/^  again *//p') || true
+again=$("$harness" lab check 8 --time 10m --lab "$lab" | sed -n 's/^  again *//p') || true
 says 1 "INVALID" bash -c "$again"
 sed -i 's/reply();/exit(0);/' 08-read-repair/repair.cc
-says 1 "called exit()" "$harness" lab check 8 --lab "$lab"
+says 1 "called exit()" "$harness" lab check 8 --time 10m --lab "$lab"

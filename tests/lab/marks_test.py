@@ -29,6 +29,6 @@ def test_a_lone_source_file_is_graded(harness, folder):
 
 def test_a_check_can_run_one_step(harness):
     harness("lab start 14")
-    assert "strange-3.txt" in harness("lab check 14 --step 3 --time 1m", expect=INVALID).text
+    assert "strange-3.txt" in harness("lab check 14 --step 3 --time 10m", expect=INVALID).text
     harness("lab check 14 --step 9", expect=BAD_INPUT)
     harness("lab check 14 --time 0s", expect=BAD_INPUT)

@@ -34,16 +34,16 @@ for message in map(json.loads, sys.stdin):
             send(name, message["src"], type=body["type"] + "_ok", in_reply_to=body["msg_id"], value=sum(sales.values()))
 PYTHON
 
-check=$("$harness" lab check 2>&1) || true
+check=$("$harness" lab check --time 10m 2>&1) || true
 if [[ $check == *"cannot run on virtual time here"* ]]; then
   echo "$check"
   exit 77
 fi
 [[ $check == *"All promises kept"* ]] || fail "$check"
-says 1 "cannot run on virtual time here" "$restricted" ptrace "$harness" lab check
+says 1 "cannot run on virtual time here" "$restricted" ptrace "$harness" lab check --time 10m
 
 # If the node's timer is too slow, the check fails, and prints the same output each time.
 sed -i 's/uniform(0.5, 1.5)/uniform(40, 90)/' node.py
-says 1 "✗ 0/2" "$harness" lab check
-first=$("$harness" lab check) || true
-says 1 "$first" "$harness" lab check
+says 1 "✗ 0/2" "$harness" lab check --time 10m
+first=$("$harness" lab check --time 10m) || true
+says 1 "$first" "$harness" lab check --time 10m

@@ -27,7 +27,7 @@ says() {
   done
 }
 run="harness run --workload cart --time-limit 2s --nemesis-interval 1s --rate 50 --seed 7 --nemesis"
-lab="harness lab start 4 >/dev/null && cd 04-two-carts && harness lab check"
+lab="harness lab start 4 >/dev/null && cd 04-two-carts && harness lab check --time 10m"
 cuts="rootless: user namespace, 5 network namespaces"
 
 says user 0 "$cuts" "$run partition"

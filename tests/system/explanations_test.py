@@ -74,7 +74,7 @@ class TestExplanations(Case):
 
     def test_story_shrink_and_check_take_the_finding_of_a_search(self) -> None:
         self.harness("run --sim --time-limit 1s --seed 1")
-        self.harness("fuzz --bug double-increment -w counter --first-only --jobs 1 --shrink-time 1s")
+        self.harness("fuzz --bug double-increment -w counter --runs 50 --first-only --jobs 1 --shrink-time 1s")
         for named in ("", "store/latest-fuzz"):
             assert re.search("The story of .*counter", self.harness(f"story {named}"))
             assert json.loads(self.harness(f"check {named} --json"))["verdict"] == "invalid"

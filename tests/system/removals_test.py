@@ -60,7 +60,8 @@ def test_a_real_run_is_longer_by_one_settle_time(harness):
 
 @pytest.mark.slow
 def test_a_search_shrinks_it_to_an_addition_a_removal_and_a_kill(harness):
-    harness(f"fuzz --first-only --seed 1 --jobs 1 --nemesis kill {target(harness, 'set', 'logs-no-removals')}", expect=INVALID)
+    store = target(harness, "set", "logs-no-removals")
+    harness(f"fuzz --runs 50 --first-only --shrink-time 10m --seed 1 --jobs 1 --nemesis kill {store}", expect=INVALID)
     schedule, = harness.folder.glob("store/fuzz/*Z/*/schedule.txt")
     lines = [line for line in schedule.read_text().splitlines() if line.startswith("@")]
     assert len(lines) <= 6 and all(any(word in line for line in lines) for word in ("set.add", "set.remove", "kill"))

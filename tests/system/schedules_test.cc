@@ -71,7 +71,8 @@ TEST(ShrinkReal, SLOW_TakesLinesAwayAndSaysHowOftenTheRestFails) {
   text << planted.rdbuf() << "@0.200s p2 set.add set:1 ada via n1\n@0.300s p3 set.add set:1 bob via n3\n";
   const std::filesystem::path file = workshop.path() / "failing.txt";
   std::ofstream(file) << text.str();
-  const Ended ended = workshop.run({"shrink", file.string(), "--real", "--repeats", "2", "--time", "20s", "--bug",
+  // The two added lines are gone after five runs of about 3 s each. Shrinking to the end would take minutes.
+  const Ended ended = workshop.run({"shrink", file.string(), "--real", "--repeats", "2", "--time", "60s", "--bug",
                                     "reuse-actor", "--failure", "set:lost addition"});
   ASSERT_EQ(ended.exit_code, 1) << ended.output << ended.errors;
   EXPECT_NE(ended.output.find("reproduction rate"), std::string::npos) << ended.output;

@@ -44,7 +44,7 @@ test("runs are found by their words, and their files are there", async () => {
 test("runs and searches are listed together, and a finding has all that explains it", async () => {
   const searched = mkdtempSync(`${tmpdir()}/searched-`);
   for (const [command, code] of /** @type {const} */ ([
-    ["fuzz --bug double-increment -w counter --seed 5 --first-only --jobs 1 --shrink-time 1s", 1],
+    ["fuzz --bug double-increment -w counter --seed 5 --runs 50 --first-only --jobs 1 --shrink-time 1s", 1],
     ["fuzz -w cart --nemesis kill --time-limit 1s --runs 2", 0],
     ["run --sim --merge last-write-wins --time-limit 3s --seed 4", 0],
   ])) {

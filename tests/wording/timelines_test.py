@@ -75,7 +75,7 @@ def test_a_fault_after_the_first_wrong_read_is_not_named(snapshot, folder, name)
 def test_a_fault_is_needed_only_if_the_run_passes_without_it(snapshot, harness, folder, bug, needed):
     lost_write = "# workload=register nodes=3 strict time-limit=1s seed=1\n@0.5s p0 register.write x\n@0.6s kill n1 n2 n3\n"
     snapshot.run((PLANTED / f"{bug}.txt").read_text() if needed else lost_write, f"--bug {bug}")
-    harness("shrink --out small", expect=INVALID)
+    harness("shrink --out small --time 10m", expect=INVALID)
     story = snapshot.story("small")
     events = {each.get("index"): each for each in map(json.loads, (folder / "small/history.jsonl").read_text().splitlines())}
     assert sorted(events[index]["f"] for index in story["needed_faults"]) == needed

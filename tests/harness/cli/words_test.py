@@ -131,7 +131,7 @@ def test_the_help_of_a_flag_names_only_flags_of_its_command(harness, command):
 @pytest.mark.parametrize("command, flags, code", [
     ("fuzz", "-w cart --nemesis kill --time-limit 1s --runs 1", ANY_VERDICT),
     ("fuzz", "-w cart --nemesis none --rate 0.01 --time-limit 1s --runs 1", ANY_VERDICT),
-    ("fuzz", "--bug double-increment -w counter --first-only --jobs 1 --shrink-time 0s", INVALID),
+    ("fuzz", "--bug double-increment -w counter --runs 50 --first-only --jobs 1 --shrink-time 0s", INVALID),
     ("fuzz", f"{NODE} --nodes 1 --availability 1 --nemesis-interval 1s --keys 2 {SHORT}", ANY_VERDICT),
     ("fuzz", "--nemesis upgrade", BAD_INPUT),
     ("fuzz", "--nemesis partition --time-limit 1ms --storage redis", BAD_INPUT),

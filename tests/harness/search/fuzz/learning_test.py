@@ -79,7 +79,7 @@ def test_a_loss_that_needs_no_fault_says_so(store):
 
 def test_a_long_schedule_is_printed_with_its_faults(store):
     store(LATE).replay(f"{IN_COMPACTION}; @1s restart n1", INVALID)
-    text = store.harness("shrink store/latest --sim --time 1s", expect=(VALID, INVALID)).stdout
+    text = store.harness("shrink store/latest --sim --time 1ms", expect=(VALID, INVALID)).stdout
     assert re.search(r"kill n1 before rename new\n(.*restart.*\n)? +… and 4\d lines of operations", text)
 
 
@@ -120,7 +120,8 @@ def test_a_search_says_that_it_leaves_clocks_alone_unless_the_file_decides(store
 
 
 def test_a_search_begins_with_what_it_will_not_test(store):
-    text = store("never-syncs").harness("fuzz --target mystore.toml --first-only --shrink-time 0s", expect=INVALID).text
+    search = "fuzz --target mystore.toml --runs 50 --first-only --shrink-time 0s"
+    text = store("never-syncs").harness(search, expect=INVALID).text
     assert "not tested wrong clocks (survives_wrong_clocks = true in the target file" in text
 
 

@@ -85,7 +85,7 @@ def test_a_correct_store_passes_and_its_coverage_begins_with_what_was_missed(sto
 
 def test_two_crashes_are_two_findings_and_shrinking_keeps_each(store):
     store("dies-of-torn-log dies-of-marker")
-    found = store.harness("fuzz --target mystore.toml --runs 30 --shrink-time 5s --json", expect=INVALID).json["found"]
+    found = store.harness("fuzz --target mystore.toml --runs 30 --shrink-time 10m --json", expect=INVALID).json["found"]
     assert names(found) == {TORN, MARKER}
     for each in found:
         assert each["smallest"]["lines_after"] < each["smallest"]["lines_before"]
