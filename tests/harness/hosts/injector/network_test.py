@@ -50,18 +50,25 @@ class TestNetwork(ServerTest):
         self.receiver.recv(99)
         return (time.monotonic() - start) * 1000
 
-    def exchange(self, count: int, quiet: float = 0.3) -> list[int]:
-        """Sends numbered packets, and returns the numbers that arrive. Stops after `quiet` seconds without a packet."""
+    def exchange(self, count: int, lossy: bool = False, quiet: float = 0.3) -> list[int]:
+        """Sends numbered packets, and returns the numbers that arrive. It waits for all of them, unless the link is lossy,
+        and then until `quiet` seconds pass without a packet."""
         arrived: list[int] = []
-        for number in range(count + 1):
-            if number < count:
-                self.send(number)
-            self.receiver.settimeout(0.0001 if number < count else quiet)
+
+        def receive(patience: float, enough: float = float("inf")) -> None:
+            self.receiver.settimeout(patience)
             try:
-                while True:
+                while len(arrived) < enough:
                     arrived.append(int(self.receiver.recv(99)))
             except TimeoutError:
                 pass
+
+        for number in range(count):
+            self.send(number)
+            receive(0.0001)
+        if not lossy:
+            receive(30, enough=count)
+        receive(quiet)
         self.receiver.settimeout(30)
         return arrived
 
@@ -78,11 +85,11 @@ class TestNetwork(ServerTest):
         times = sorted(self.one_way() for _ in range(20))
         print(f"jitter: asked 10 to 50 ms, measured {times[0]:.1f} to {times[-1]:.1f} ms")
         assert times[0] >= 10 and times[-1] > 30, times
-        assert self.exchange(50, quiet=1) == list(range(50))
+        assert self.exchange(50) == list(range(50))
 
     def test_loss_and_duplicates(self) -> None:
         self.tell(f"disturb 10 5 0 {PEER}")
-        arrived = self.exchange(2000, quiet=1)
+        arrived = self.exchange(2000, lossy=True, quiet=3)
         lost, doubled = 2000 - len(set(arrived)), len(arrived) - len(set(arrived))
         print(f"asked 10 % lost and 5 % doubled, measured {lost / 20:.1f} and {100 * doubled / (2000 - lost):.1f} %")
         assert 150 < lost < 250 and 55 < doubled < 125, (lost, doubled)
@@ -91,7 +98,7 @@ class TestNetwork(ServerTest):
 
     def test_reordering(self) -> None:
         self.tell(f"disturb 0 0 50 {PEER}")
-        arrived = self.exchange(50, quiet=1)
+        arrived = self.exchange(50)
         assert sorted(arrived) == list(range(50))
         assert arrived != list(range(50))
 
@@ -118,7 +125,7 @@ class TestNetwork(ServerTest):
         shell(f"iptables -A INPUT -s {PEER} -j DROP; iptables -t mangle -A PREROUTING -s 10.0.0.9 -j DROP")
         before = shell("iptables -t mangle -S")
         self.tell(f"disturb 0 100 1 {PEER}")
-        assert self.exchange(10) == []
+        assert self.exchange(10, lossy=True) == []
         assert self.tell("disturb 0 0 0") == 10
         self.server.terminate()
         assert self.server.wait() == 0
@@ -126,14 +133,14 @@ class TestNetwork(ServerTest):
 
     def test_the_heal_delivers_what_is_held(self) -> None:
         self.tell(f"delay 600000 0 {PEER}")
-        assert self.exchange(3) == []
+        assert self.exchange(3, lossy=True) == []
         assert self.tell("delay 0 0") == 3
         assert [int(self.receiver.recv(99)) for _ in range(3)] == [0, 1, 2]
         assert self.exchange(3) == [0, 1, 2]
 
     def test_a_killed_server_holds_nothing_back(self) -> None:
         self.tell(f"disturb 100 0 0 {PEER}")
-        assert self.exchange(3) == []
+        assert self.exchange(3, lossy=True) == []
         self.server.kill()
         self.server.wait()
         assert self.exchange(3) == [0, 1, 2]
@@ -141,7 +148,7 @@ class TestNetwork(ServerTest):
     def test_a_fault_bites_again_after_a_heal(self) -> None:
         for _ in range(2):
             self.tell(f"disturb 100 0 0 {PEER}")
-            assert self.exchange(3) == []
+            assert self.exchange(3, lossy=True) == []
             self.tell("disturb 0 0 0")
             assert self.exchange(3) == [0, 1, 2]
 
