@@ -197,6 +197,7 @@ tl::expected<PackedHistory, ReadError> read_events(EventParser add_events, TextI
                                                    ReadingAccount& account) {
   HistoryBuilder builder(how, account.given);
   if (auto error = add_events(builder, text, how)) return tl::unexpected(std::move(*error));
+  account.broken_off = builder.broken_off;
   auto history = builder.finish();
   if (history) apply_flags_to_answers(*history, account);
   return history;

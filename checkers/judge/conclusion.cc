@@ -1,5 +1,7 @@
 #include "checkers/judge/conclusion.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 #include "checkers/durability/recovery.h"
@@ -40,6 +42,22 @@ void demand_completion(const History& history, const CheckOptions& how, Draft& d
   }
 }
 
+// The line that was cut off may be the read that shows a loss. It may also be the write that explains a read, unless
+// the harness has recorded the history: other files need not be in order of time.
+void allow_for_cut_line(int64_t line, const History& history, Draft& draft) {
+  if (line == 0 || (draft.overall() == Verdict::kInvalid && !history.test.workload.empty())) return;
+  for (Result& result : draft.results) {
+    if (result.verdict != Verdict::kInvalid) continue;
+    result.withdraw(Unknown::kInterrupted, "");
+    result.summary += "; but the missing end of the file may explain this";
+  }
+  add_obstacle(
+      draft, Unknown::kInterrupted, fmt::format("the file seems to be cut off in line {}", line),
+      fmt::format("get the whole file; or end line {} with a line break if it is complete, or delete it to check "
+                  "only the lines before it",
+                  line));
+}
+
 Judgement conclude(const History& history, const CheckOptions& how, Draft draft) {
   demand_completion(history, how, draft);
   Judgement judgement;
@@ -74,6 +92,8 @@ std::optional<Judgement> judge_packed(const PackedHistory& packed, const CheckOp
 JudgedHistory judge_file(PackedHistory packed, const HistoryOrigin& origin, const CheckOptions& how, Keep keep) {
   const bool may_stay_packed = keep != Keep::kAll && origin.lacks == Lacks::kNothing;
   std::optional<Draft> draft = may_stay_packed ? run_checkers(packed, how) : std::nullopt;
+  const bool has_events = !origin.rows.table;
+  if (draft && has_events && may_stumble_over_fields(*draft)) draft.reset();
   History history;
   if (draft) {
     confirm_reading(origin.rows, origin.how, how, *draft);
@@ -82,10 +102,12 @@ JudgedHistory judge_file(PackedHistory packed, const HistoryOrigin& origin, cons
   } else {
     history = unpack(std::move(packed));
     draft = run_checkers(history, how);
+    if (has_events) ignore_fields_of_completions(history, how, *draft);
     allow_for_export(origin.lacks, how, history, *draft);
     confirm_reading(origin.rows, origin.how, how, *draft);
     confirm_first_values(history, origin.rows.given, how, *draft);
   }
+  allow_for_cut_line(origin.rows.broken_off, history, *draft);
   Judgement judgement = conclude(history, how, std::move(*draft));
   return {std::move(judgement), std::move(history)};
 }

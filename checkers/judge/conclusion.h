@@ -3,6 +3,7 @@
 //   what an export lacks (exports.h)                 for a file
 //   other readings of its rows (other_readings.h)    for a file
 //   values that keys held at first (first_values.h)  for a file
+//   a last line that is cut off                      for a file
 //   how the run ended, from its phases               always
 //   whether the check was interrupted                always
 //

@@ -217,8 +217,9 @@ void apply_flags_to_answers(PackedHistory& packed, ReadingAccount& account) {
   const GivenReading& given = account.given;
   const auto is_about_answers = [](const GivenReading::Rule& rule) { return rule.meaning != Meaning::kSkipped; };
   if (std::ranges::none_of(given.rules, is_about_answers) && explained_fields(given).empty() &&
-      given.values_as_text != true && given.ignores_output_of_appends != true && !given.ignores_output_of_refusals &&
-      !given.ignores_input_of_reads && !given.ignores_output_of_writes)
+      given.values.value_or(GivenReading::Values::kExact) == GivenReading::Values::kExact &&
+      given.ignores_output_of_appends != true && !given.ignores_output_of_refusals && !given.ignores_input_of_reads &&
+      !given.ignores_output_of_writes)
     return;
   AnswerFlags(account).apply(packed.operations);
   std::vector<std::string>& notes = packed.rest.notes;

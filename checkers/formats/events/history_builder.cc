@@ -274,6 +274,7 @@ void HistoryBuilder::revise() {
 }
 
 void HistoryBuilder::note_broken_off(int64_t line) {
+  broken_off = line;
   history.notes.push_back(
       fmt::format("the last line ({}) has no newline and may be truncated, so it was ignored", line));
 }

@@ -69,7 +69,8 @@ class HistoryBuilder {
   // Call after the last event. Returns the history, or an error.
   tl::expected<PackedHistory, ReadError> finish();
 
-  History history;  // the history so far; its `events` hold only the events of the nemesis
+  int64_t broken_off = 0;  // the line of note_broken_off()
+  History history;         // the history so far; its `events` hold only the events of the nemesis
 
  private:
   // An operation that waits for its completion. The operation is packed once the completion arrives.

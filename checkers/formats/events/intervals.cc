@@ -129,6 +129,28 @@ std::optional<Stamp> stamp_of(const Value& written) {
   return number && !number->is_string() ? stamp_of(*number) : std::nullopt;
 }
 
+bool may_occur_twice(const Stamp& stamp) {
+  struct Change {
+    unsigned month, first_day, weekday;  // the first such weekday from that day on; 0 is Sunday
+    int from_hour, until_hour;
+  };
+  constexpr Change kChanges[] = {{10, 25, 0, 0, 4},    // Europe, Israel
+                                 {10, 24, 6, 23, 24},  // Lebanon, Greenland
+                                 {10, 25, 4, 23, 24},  // Egypt
+                                 {11, 1, 0, 0, 2},     // North America, Cuba
+                                 {4, 1, 0, 1, 4},      // Australia, New Zealand
+                                 {4, 1, 6, 21, 24}};   // Chile
+  if (stamp.kind != Stamp::Kind::kLocalDate || stamp.at < 1e18L || stamp.at > 9e18L) return false;
+  const auto hours = static_cast<int64_t>(stamp.at / 3600e9L);
+  const std::chrono::sys_days day{std::chrono::days(hours / 24)};
+  const std::chrono::year_month_day date(day);
+  return std::ranges::any_of(kChanges, [&](const Change& change) {
+    return date.month() == std::chrono::month(change.month) && unsigned{date.day()} - change.first_day < 7 &&
+           std::chrono::weekday(day).c_encoding() == change.weekday && hours % 24 >= change.from_hour &&
+           hours % 24 < change.until_hour;
+  });
+}
+
 tl::expected<PackedHistory, ReadError> history_of(std::deque<Interval> intervals, long double unit,
                                                   HistoryBuilder& builder, const Reading& how,
                                                   std::vector<EventOrigin>* origins) {

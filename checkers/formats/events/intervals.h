@@ -18,6 +18,11 @@ struct Stamp {
 };
 // Reads a number, a number in quotes, or a time in ISO 8601 with or without its date.
 std::optional<Stamp> stamp_of(const Value& written);
+// True for a date without a zone in an hour that the clocks of some country show twice, because summer time ends.
+bool may_occur_twice(const Stamp& stamp);
+inline constexpr std::string_view kRepeatedHour =
+    "the times have no zone, and lie in an hour that repeats where summer time ends, so their order is not known: "
+    "record them in UTC with a Z, or with their offset";
 
 struct Interval {
   static constexpr int64_t kNoProcess = -3;

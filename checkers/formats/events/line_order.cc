@@ -36,6 +36,7 @@ class LineSurvey {
   bool lags = false;
   // Many invocations and hardly any answers stand after lines of a later time: clients write both after the call.
   bool written_afterwards = false;
+  bool in_repeated_hour = false;
   std::optional<int64_t> goes_back;  // a process whose own times run backwards
 
  private:
@@ -62,6 +63,8 @@ class LineSurvey {
     };
     for (size_t position = 0, answered_at = 0; position < operations.size(); ++position) {
       operations.get(position, pair);
+      if (const auto stamp = times.field.empty() ? std::nullopt : stamp_of(pair.invocation.fields[times.field]))
+        in_repeated_hour |= may_occur_twice(*stamp);
       interleaved = interleaved || pair.invoked_at < answered_at;
       add(pair.invoked_at, time_of_line(pair.invocation, times), false);
       if (pair.completed() && pair.completion.type != EventType::kInfo)
@@ -143,6 +146,9 @@ tl::expected<PackedHistory, ReadError> settle_order(PackedHistory packed, const 
     if (!times.note.empty()) packed.rest.notes.push_back(times.note);
     return packed;
   }
+  if (survey.in_repeated_hour)
+    return tl::unexpected(ReadError{
+        times.line, 1, fmt::format("{}; or leave them out if the order of the lines is right", kRepeatedHour)});
   if (joined && times.complete && !survey.goes_back) return ordered_by_times(std::move(packed), times);
   const std::string why = !times.complete    ? "some lines have no time"
                           : survey.goes_back ? fmt::format("time runs backwards within process {}", *survey.goes_back)

@@ -47,13 +47,15 @@ constexpr ReadingFlagHelp kReadingFlags[] = {
      "if calls and returns are separate rows: the event type that marks a call, such as request; all other rows count "
      "as returns"},
     {"values", "HOW",
-     "how to compare values in the history: exact (1 and \"1\" differ) or text (1 and \"1\" are equal)"},
+     "how to compare values in the history: exact (1 and \"1\" differ), text (1 and \"1\" are equal) or numbers (so "
+     "are \"1.10\" and 1.1)"},
     {"append-output", "HOW",
      "exact if an append returns the value just before or after it, or ignored if the store reads that value later"},
     {"cas-output", "HOW",
      "exact if a refused cas or put-if-absent returns the value that its key held, or ignored if it does not"},
     {"times", "HOW",
-     "a history with coarse timestamps is refused unless you say how to read them: exact (as written) or rounded (an "
+     "a history with coarse or ambiguous timestamps is refused unless you say how to read them: exact (as written) or "
+     "rounded (an "
      "operation may have ended one clock tick later)"},
     {"unit", "ROLE=UNIT",
      "the unit (ns, us, ms or s) of the history's start times or durations, such as start=us or duration=ms"},
@@ -135,8 +137,8 @@ std::string GivenReading::set(const ReadingFlag& flag) {
   } else if (name == "ignore") {
     for (std::string& path : paths_in(argument)) fields[FieldRole::kIgnored].push_back(std::move(path));
   } else if (name == "values") {
-    values_as_text = argument == "text";
-    if (argument != "text" && argument != "exact") why = "expected exact or text";
+    values = argument == "text" ? Values::kText : argument == "numbers" ? Values::kNumbers : Values::kExact;
+    if (values == Values::kExact && argument != "exact") why = "expected exact, text or numbers";
   } else if (name == "append-output" || name == "cas-output") {
     (name == "cas-output" ? ignores_output_of_refusals : ignores_output_of_appends) = argument == "ignored";
     if (argument != "ignored" && argument != "exact") why = "expected exact or ignored";

@@ -56,6 +56,7 @@ std::string_view name_of(Meaning meaning);  // also the name of its flag
 struct ReadingFlag {
   std::string name;  // without dashes
   std::string argument;
+  bool operator==(const ReadingFlag&) const = default;
 };
 using ReadingFlags = std::vector<ReadingFlag>;
 std::string as_typed(const ReadingFlags& flags);  // quoted for a shell
@@ -74,6 +75,7 @@ struct GivenReading {
     Meaning meaning = Meaning::kOk;
   };
   enum class Times { kExact, kRounded };
+  enum class Values { kExact, kText, kNumbers };
 
   std::optional<std::string> rows;                       // the path of the array that holds the rows
   std::vector<std::string> columns;                      // of a CSV file that has no header
@@ -82,7 +84,7 @@ struct GivenReading {
   std::vector<Rule> rules;                               // the first that matches counts
   std::map<FieldRole, int64_t> units;                    // of kStart and kDuration, in nanoseconds
   std::optional<Times> times;
-  std::optional<bool> values_as_text;
+  std::optional<Values> values;
   std::optional<bool> ignores_output_of_appends;
   std::optional<bool> ignores_output_of_refusals;
   bool ignores_input_of_reads = false, ignores_output_of_writes = false;
@@ -101,6 +103,7 @@ struct ReadingAccount {
   GivenReading given;
   std::map<Meaning, std::map<std::string, int64_t>> meanings;  // the operations, by what they say
   std::vector<std::string> conventions;                        // such as "values are compared as text"
+  int64_t broken_off = 0;  // the number of the last line, if it was incomplete and is ignored
 };
 
 std::string note_on_missing_field(const std::string& path);  // which --ignore names
@@ -111,6 +114,7 @@ int64_t nanos_in(std::string_view unit);  // of "ms", "micros" and the like; 0 f
 struct ReadingDoubt {
   enum class Effect {
     kStricter,  // the other reading can only show more violations
+    kSuccess,   // likewise, but it excludes the stricter readings of the same word
     kLaxer,     // it can only show fewer
     kRescue,    // nothing speaks for it, unless it makes an invalid history valid
     kEither,

@@ -1,6 +1,8 @@
 #include "checkers/formats/events/value_flags.h"
 
 #include <algorithm>
+#include <charconv>
+#include <cmath>
 #include <utility>
 
 #include "checkers/formats/events/jepsen_operation.h"
@@ -53,6 +55,20 @@ std::string bare_text(const Value& value) {
   return text;
 }
 
+Value with_numbers(const Value& value) {
+  if (value.is_list()) {
+    List elements;
+    for (const Value& each : value.list()) elements.push_back(with_numbers(each));
+    return elements;
+  }
+  std::string text = value.string();
+  std::ranges::replace(text, ',', '.');
+  double number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size() || !(std::abs(number) < 0x1p53)) return value;
+  return number == std::floor(number) ? Value(static_cast<int64_t>(number)) : Value(number);
+}
+
 void ValueFlags::apply(std::map<size_t, Value> refusals) {
   const GivenReading& given = account_.given;
   for (const auto& [pattern, meaning] : given.rules) {
@@ -64,7 +80,7 @@ void ValueFlags::apply(std::map<size_t, Value> refusals) {
   if (given.ignores_output_of_appends == true) drop_output_of_appends();
   if (given.ignores_output_of_writes) drop_output_of_writes();
   if (of_store) drop_placeholders();
-  if (given.values_as_text == true) make_text();
+  if (given.values && given.values != GivenReading::Values::kExact) convert_values();
   if (!of_store) return;
   guess_at_values();
   read_refusals(std::move(refusals));
@@ -154,9 +170,7 @@ void ValueFlags::read_refusals(std::map<size_t, Value> outputs) {
     if (intervals_[place].outcome == EventType::kInfo) continue;
     intervals_[place].outcome = EventType::kOk;
     intervals_[place].fields = Value();  // its error
-    intervals_[place].output = Map{{"held", has_meaning(output, Meaning::kAbsent) ? Value()
-                                            : as_text_                            ? as_text(output)
-                                                                                  : output}};
+    intervals_[place].output = Map{{"held", has_meaning(output, Meaning::kAbsent) ? Value() : converted(output)}};
   }
 }
 
@@ -189,16 +203,24 @@ void ValueFlags::make_inputs_absent(const std::string& mark) {
   }
 }
 
-void ValueFlags::make_text() {
+Value ValueFlags::converted(const Value& value) const {
+  using enum GivenReading::Values;
+  return account_.given.values == kText      ? as_text(value)
+         : account_.given.values == kNumbers ? with_numbers(value)
+                                             : value;
+}
+
+void ValueFlags::convert_values() {
   for (size_t i = 0; i < intervals_.size(); ++i) {
     Interval& interval = intervals_[i];
     const bool answers_value =
         !verbs_[i] ? !interval.output.is_bool() : verbs_[i] == kGet || interval.output == interval.invocation.value;
-    if (answers_value) interval.output = as_text(interval.output);
-    interval.invocation.value = as_text(interval.invocation.value);
+    if (answers_value) interval.output = converted(interval.output);
+    interval.invocation.value = converted(interval.invocation.value);
   }
-  as_text_ = true;
-  account_.conventions.emplace_back("values are compared as text");
+  account_.conventions.emplace_back(account_.given.values == GivenReading::Values::kText
+                                        ? "values are compared as text"
+                                        : "values are compared as numbers");
 }
 
 void ValueFlags::each_written(const std::function<void(const Value&)>& use) const {

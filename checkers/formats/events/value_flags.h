@@ -28,6 +28,8 @@ bool may_show_held_value(const Interval& interval, std::optional<KeyValueVerb> v
 void mark_deletes_as_found(std::deque<Interval>& intervals);
 // 1, "1", "\"1\"" and Python's "b'1'" are all "1".
 std::string bare_text(const Value& value);
+// Turns each text that spells a number, such as "1.10", "007" or "1,5", into that number.
+Value with_numbers(const Value& value);
 
 // A format that has no conventions for its values overrides the virtual functions, to guess what the flags leave open.
 class ValueFlags {
@@ -49,7 +51,6 @@ class ValueFlags {
   virtual void doubt_refusals() {}  // some have an output, and --cas-output is not given
 
   void give_meaning(const std::string& pattern, Meaning meaning);
-  void make_text();
   void each_written(const std::function<void(const Value&)>& use) const;
 
   ReadingAccount& account_;
@@ -65,9 +66,10 @@ class ValueFlags {
   bool has_meaning(const Value& output, Meaning meaning) const;
   void read_refusals(std::map<size_t, Value> outputs);
   void make_inputs_absent(const std::string& mark);
+  Value converted(const Value& value) const;  // as --values says
+  void convert_values();
 
   const std::string output_field_;
-  bool as_text_ = false;
 };
 
 }  // namespace checkers

@@ -92,7 +92,10 @@ class LogReader {
     if (const size_t bad = find_no_utf8(line); bad != std::string_view::npos)
       return error(bad, fmt::format("byte 0x{:02x} is not UTF-8", static_cast<unsigned char>(line[bad])));
     const size_t start = find_operation(line).start;
-    if (start == std::string_view::npos) return std::nullopt;
+    if (start == std::string_view::npos) {
+      if (!ended && line.find_first_not_of(kBlanks) != std::string_view::npos) builder_.note_broken_off(line_);
+      return std::nullopt;
+    }
     auto failure = read_operation(line, start);
     if (!ended && (failure || (event_.fields["error"].is_null() && may_go_on(line)))) {
       builder_.note_broken_off(line_);

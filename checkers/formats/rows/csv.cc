@@ -3,10 +3,13 @@
 
 #include <algorithm>
 #include <charconv>
+#include <map>
 #include <ranges>
+#include <set>
 #include <utility>
 
 #include "checkers/base/names.h"
+#include "checkers/base/spelling.h"
 #include "checkers/base/utf8.h"
 #include "checkers/formats/rows/rows.h"
 #include "checkers/formats/syntax/characters.h"
@@ -26,6 +29,7 @@ struct CsvCursor {
   // Only for log lines, whose separator is a space: the names from --columns, then those from NAME=VALUE.
   std::vector<std::string> names = {};
   size_t plain_columns = 0;
+  bool ends_line = true;  // a line break follows the row
 
   // Reads the next log line into `cells`, and adds its new names. Returns why the line is refused, or "".
   std::string next_log_line() {
@@ -75,7 +79,8 @@ struct CsvCursor {
       if (whole.ends_with('\r')) whole.remove_suffix(1);
       spaced.push_back(quoted || whole == cell ? std::string_view() : whole);
     } while (skip(separator));
-    line += skip('\n');
+    ends_line = skip('\n');
+    line += ends_line;
     return true;
   }
 
@@ -200,41 +205,82 @@ constexpr std::string_view kNullWords[] = {"null", "NULL", "nil",  "<nil>", "Non
                                            "NaT",  "NA",   "<NA>", "N/A",   "#N/A", "\\N"};
 bool is_null_word(std::string_view cell) { return std::ranges::count(kNullWords, cell) > 0; }
 
-// With `as_text`, a cell that looks like a number or a list stays a string.
-Value cell_value(std::string_view cell, bool as_text) {
-  if (cell.empty() || is_null_word(cell)) return {};
-  if (cell == "true" || cell == "True" || cell == "TRUE") return true;
-  if (cell == "false" || cell == "False" || cell == "FALSE") return false;
-  if (cell.find_first_not_of("-.0123456789") == std::string_view::npos) {
-    // A data frame writes the integers of a column with gaps as 1.0.
-    const size_t last = cell.find_last_not_of('0');
-    if (!as_text && last != std::string_view::npos && last == cell.find('.') && last + 1 < cell.size())
-      cell = cell.substr(0, last);
-  } else if (std::string_view("[{(\"").find(cell[0]) == std::string_view::npos) {
-    return cell;
-  }
-  auto value = parse_json(cell);
-  if (!value) value = parse_json(python_as_json(cell));
-  return value && (!as_text || value->is_string()) ? std::move(*value) : Value(cell);
+// What a scalar is by its spelling. A number must be spelt as JSON prints it, so 1.10 and 007 are text. A data frame
+// writes the integers of a column with gaps as 1.0.
+Value scalar_of(std::string_view text) {
+  if (text == "true" || text == "True" || text == "TRUE") return true;
+  if (text == "false" || text == "False" || text == "FALSE") return false;
+  if (text.find_first_not_of("-.0123456789") != std::string_view::npos) return text;
+  const bool is_whole = text.ends_with(".0");
+  const std::string_view digits = text.substr(0, text.size() - (is_whole ? 2 : 0));
+  const auto number = parse_json(digits);
+  return number && to_json(*number) == digits && !(is_whole && number->is_double()) ? *number : Value(text);
 }
 
-// In a cell of its own, 1 is the same as '1' and 1.0. So it must be inside a list or map.
-Value with_plain_integers(const Value& value) {
-  if (value.is_list()) {
-    List elements;
-    for (const Value& each : value.list()) elements.push_back(with_plain_integers(each));
-    return elements;
+// Reads cells as values. Some values have several spellings: 1 and 1.0, true and TRUE, nothing and NA. These are taken
+// for the same unless writes tell them apart, which shows only once the whole file has been read.
+class CellValues {
+ public:
+  // `is_written` is for the input of a write. Where there are appends, a number or a list without commas stays text.
+  Value read(const std::string& cell, bool quoted, bool is_written) {
+    if (cell.empty() || is_null_word(cell)) {
+      if (is_written && !cell.empty()) (quoted ? quoted_ : bare_).insert(cell);
+      if (!quoted || cell.empty()) nulls_.insert(cell);
+      return settled_ && (bare_.contains(cell) || (quoted && quoted_.contains(cell))) ? Value(cell) : Value();
+    }
+    if (std::string_view("[{(\"").find(cell[0]) == std::string_view::npos)
+      return has_appends && !scalar_of(cell).is_bool() ? Value(cell) : scalar(cell, is_written);
+    auto value = parse_json(cell);
+    if (!value) value = parse_json(python_as_json(cell));
+    if (!value || (has_appends && !value->is_string() && cell.find(',') == std::string::npos)) return cell;
+    return value->is_string() || has_appends ? std::move(*value) : inside(*value, is_written);
   }
-  if (value.is_map()) {
-    Map parts;
-    for (const auto& [name, part] : value.map()) parts.emplace_back(name, with_plain_integers(part));
-    return parts;
+
+  // Call after the last row. Returns true if some spelling is a value of its own, so that the file must be read again.
+  bool settle(std::set<std::string>& bare_words) {
+    // If a word is the file's only way to say null, it is null.
+    if (nulls_.size() < 2) bare_.clear();
+    bare_words = bare_;
+    bare_words.erase("NA");  // a country; R, which has this word for null, has no other
+    fractions_are_text_ = writes_integers && writes_fractions_;
+    truths_are_text_ = std::ranges::any_of(truths_, [](const auto& one) { return one.second.size() > 1; });
+    settled_ = true;
+    return fractions_are_text_ || truths_are_text_ || !bare_.empty() || !quoted_.empty();
   }
-  Value plain = value;
-  if (value.is_string() || value.is_double())
-    plain = cell_value(value.is_string() ? value.string() : to_json(value), false);
-  return plain.is_int() ? plain : value;
-}
+
+  bool has_appends = false, writes_integers = false;
+
+ private:
+  Value scalar(const std::string& text, bool is_written) {
+    Value value = scalar_of(text);
+    if (value.is_string() || value.is_double()) return value;
+    const bool is_plain = to_json(value) == text;
+    if (is_written && value.is_bool()) truths_[value.boolean()].insert(text);
+    if (is_written && value.is_int()) (is_plain ? writes_integers : writes_fractions_) = true;
+    return !is_plain && (value.is_bool() ? truths_are_text_ : fractions_are_text_) ? Value(text) : value;
+  }
+
+  // A cell of its own cannot tell 1 from '1'. So they must be the same inside a list or map too.
+  Value inside(const Value& value, bool is_written) {
+    if (value.is_list()) {
+      List elements;
+      for (const Value& each : value.list()) elements.push_back(inside(each, is_written));
+      return elements;
+    }
+    if (value.is_map()) {
+      Map parts;
+      for (const auto& [name, part] : value.map()) parts.emplace_back(name, inside(part, is_written));
+      return parts;
+    }
+    if (is_written && is_null_word(value.string())) quoted_.insert(value.string()), bare_.insert(value.string());
+    if (value.is_double()) return scalar_of(to_json(value));
+    return value.string().empty() ? value : scalar(value.string(), is_written);
+  }
+
+  std::set<std::string> nulls_, quoted_, bare_;   // all spellings of null; those that are written, with quotes or not
+  std::map<bool, std::set<std::string>> truths_;  // the written spellings of true and false
+  bool writes_fractions_ = false, fractions_are_text_ = false, truths_are_text_ = false, settled_ = false;
+};
 
 // True for a value that has been turned into a fraction: a long integer, or in a file with appends a text of digits.
 bool is_spoilt(const std::string& cell, bool appends) {
@@ -254,33 +300,19 @@ bool has_appends(const CsvHeader& header) {
   return false;
 }
 
-// The words such as NA that some put has written as its value: in quotes, or as the country NA in a file whose missing
-// inputs are empty. Each maps to whether it is a value even without quotes.
-using WrittenWords = std::map<std::string, bool, std::less<>>;
-WrittenWords null_words_that_are_written(const CsvHeader& header) {
-  const auto occurs = [&header](std::string_view word) {
-    return header.below.text.find(word == "NA" ? std::string(word) : fmt::format("\"{}\"", word)) != std::string::npos;
-  };
-  WrittenWords words;
-  if (std::ranges::none_of(kNullWords, occurs)) return words;
-  const size_t f = header.place(FieldRole::kOperation),
-               input = header.place(header.has(FieldRole::kInput) ? FieldRole::kInput : FieldRole::kValue);
-  bool has_empty = false, has_bare = false;
-  for (CsvCursor csv = header.below; !csv.text.empty() && csv.next();) {
-    if (std::max(f, input) >= csv.in_quotes.size()) continue;
-    const std::string& cell = csv.cells[input];
-    has_empty |= cell.empty() && !csv.cells[f].empty();
-    if (!is_null_word(cell) || key_value_verb(csv.cells[f]) != KeyValueVerb::kPut) continue;
-    if (csv.in_quotes[input]) words.emplace(cell, false);
-    has_bare |= cell == "NA" && !csv.in_quotes[input];
-  }
-  if (has_bare && has_empty) words["NA"] = true;
-  return words;
+// Whether the input of such an operation is a value that reads may return.
+bool writes_its_input(const std::string& f, const GivenReading& given) {
+  const auto renamed = given.operations.find(f);
+  const std::string name = common_name_of(renamed != given.operations.end() ? renamed->second : f);
+  const auto verb = key_value_verb(name);
+  return verb ? verb != KeyValueVerb::kGet && verb != KeyValueVerb::kDelete
+              : is_word_of(name, " add enqueue push txn ");
 }
 
 // Puts the values of the cells into header.row. Returns why the row is refused, or "".
-std::string fill_row(CsvHeader& header, CsvCursor& csv, bool appends, const WrittenWords& words, Repeats& repeats) {
+std::string fill_row(CsvHeader& header, CsvCursor& csv, bool writes, CellValues& values, Repeats& repeats) {
   using enum FieldRole;
+  const bool appends = values.has_appends;
   const auto is_data = [&](size_t i) {
     return i < header.roles.size() && header.roles[i] >= kInput && header.roles[i] <= kNew;
   };
@@ -292,44 +324,71 @@ std::string fill_row(CsvHeader& header, CsvCursor& csv, bool appends, const Writ
     if (!csv.spaced[i].empty()) cells[i] = csv.spaced[i];
   }
   while (cells.size() > header.row.size() && cells.back().empty()) cells.pop_back();
-  if (cells.size() == header.place(kEnd)) cells.resize(header.row.size());  // the operation never ended
+  // The operation never ended. But without a line break, it may be the file that ends here.
+  if (cells.size() == header.place(kEnd) && csv.ends_line) cells.resize(header.row.size());
   if (cells.size() != header.row.size())
     return fmt::format("the row has {} cells, but the header has {}", cells.size(), header.row.size());
   for (size_t i = 0; i < cells.size(); ++i) {
     std::string& cell = cells[i];
     Value& value = header.row[i].second;
     const FieldRole role = header.roles[i];
+    const bool is_written = writes && (role == kInput || role == kValue || role == kNew);
+    if (const size_t comma = cell.size() - 2; !appends && header.below.separator != ',' && role != kKey &&
+                                              cell.ends_with(",0") && cell.find_first_not_of("-0123456789") == comma &&
+                                              comma > 0)
+      cell[comma] = '.';
     int64_t integer = 0;
     const bool may_be_integer = role != kKey && role != kOperation && !(appends && is_data(i)) &&
                                 !cell.starts_with('0') && !cell.starts_with('-');
     const auto parsed = std::from_chars(cell.data(), cell.data() + cell.size(), integer);
     if (may_be_integer && parsed.ec == std::errc() && parsed.ptr == cell.data() + cell.size()) {
       value = integer;  // as most cells are
+      values.writes_integers |= is_written;
     } else if (role <= kTime) {
       if (cell.find("E+") != std::string::npos)
         return fmt::format("a spreadsheet has rounded the time {}: save it with all its digits", cell);
       if (header.below.separator != ',') std::replace(cell.begin(), cell.end(), ',', '.');
       auto number = parse_json(cell);
-      value = number                                       ? std::move(*number)
-              : is_word_of(folded(cell), " inf infinity ") ? Value()
-                                                           : cell_value(cell, true);
+      const bool is_missing = cell.empty() || is_null_word(cell) || is_word_of(folded(cell), " inf infinity ");
+      value = number ? std::move(*number) : is_missing ? Value() : Value(cell);
     } else if (role == kKey || role == kOperation) {
       value = repeats.text(cell);
-    } else if (const auto word = words.find(cell);
-               word != words.end() && is_data(i) && (word->second || csv.in_quotes[i])) {
-      value = cell;
+    } else if (!is_data(i)) {
+      value = CellValues().read(cell, false, false);
+      if (value.is_string()) value = repeats.text(value.string());
+    } else if (is_spoilt(cell, appends)) {
+      return fmt::format("a spreadsheet or a data frame has turned a value into {}: save that column as text", cell);
     } else {
-      if (is_data(i) && is_spoilt(cell, appends))
-        return fmt::format("a spreadsheet or a data frame has turned a value into {}: save that column as text", cell);
-      if (const size_t comma = cell.size() - 2; !appends && header.below.separator != ',' && cell.ends_with(",0") &&
-                                                cell.find_first_not_of("-0123456789") == comma && comma > 0)
-        cell.resize(comma);  // as 1.0 below, with a decimal comma
-      value = cell_value(cell, appends && is_data(i) && cell.find(',') == std::string::npos);
-      if (!appends && (value.is_list() || value.is_map())) value = with_plain_integers(value);
-      if (value.is_string() && !is_data(i)) value = repeats.text(value.string());
+      const bool quoted = i < csv.in_quotes.size() && csv.in_quotes[i];
+      value = values.read(cell, quoted, is_written);
     }
   }
   return "";
+}
+
+std::optional<ReadError> add_cells(RowTable& table, CsvHeader& header, CellValues& values, const GivenReading& given,
+                                   const Reading& how) {
+  const size_t f = header.place(FieldRole::kOperation);
+  std::map<std::string, bool> writers;  // by the name of the operation
+  Repeats repeats;
+  ProgressMeter progress(how, "bytes read", header.below.text.size());
+  for (CsvCursor csv = header.below; !csv.text.empty();) {
+    const int64_t line = csv.line;
+    const size_t left = csv.text.size();
+    const auto refuse = [line](std::string why) { return ReadError{line, 1, std::move(why)}; };
+    if (!csv.next())
+      return refuse("a cell that begins with a quote must end with one, and quotes inside it must be doubled");
+    if (!progress.advance(left - csv.text.size())) return refuse("interrupted while it was read");
+    const bool blank = std::ranges::all_of(csv.cells, [](const std::string& cell) { return cell.empty(); });
+    if (blank || csv.cells == header.below.cells) continue;
+    const auto [writes, fresh] = writers.try_emplace(f < csv.cells.size() ? csv.cells[f] : "");
+    if (fresh) writes->second = writes_its_input(writes->first, given);
+    if (std::string why = fill_row(header, csv, writes->second, values, repeats); !why.empty())
+      return refuse(std::move(why));
+    for (auto& [name, value] : header.row) table.add(name, std::exchange(value, Value()));
+    table.end_row(line);
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -352,24 +411,14 @@ std::optional<ReadError> add_csv_rows(RowTable& table, std::string_view text, co
   if (header->row.size() > kMaxFieldsOfOperation) return ReadError{header_line, 1, too_many_fields()};
   if (const std::string_view twice = name_twice(header->row); twice.data() != nullptr)
     return ReadError{header_line, 1, fmt::format("column \"{}\" appears twice", twice)};
-  const bool appends = has_appends(*header);
-  const WrittenWords words = null_words_that_are_written(*header);
-  Repeats repeats;
-  ProgressMeter progress(how, "bytes read", text.size());
-  for (CsvCursor csv = header->below; !csv.text.empty();) {
-    const int64_t line = csv.line;
-    const size_t left = csv.text.size();
-    const auto refuse = [line](std::string why) { return ReadError{line, 1, std::move(why)}; };
-    if (!csv.next())
-      return refuse("a cell that begins with a quote must end with one, and quotes inside it must be doubled");
-    if (!progress.advance(left - csv.text.size())) return refuse("interrupted while it was read");
-    const bool blank = std::ranges::all_of(csv.cells, [](const std::string& cell) { return cell.empty(); });
-    if (blank || csv.cells == header->below.cells) continue;
-    if (std::string why = fill_row(*header, csv, appends, words, repeats); !why.empty()) return refuse(std::move(why));
-    for (auto& [name, value] : header->row) table.add(name, std::exchange(value, Value()));
-    table.end_row(line);
-  }
-  return std::nullopt;
+  CellValues values;
+  values.has_appends = has_appends(*header);
+  if (auto error = add_cells(table, *header, values, given, how)) return error;
+  std::set<std::string> bare_words;
+  if (!values.settle(bare_words)) return std::nullopt;
+  table = RowTable();
+  table.bare_words = std::move(bare_words);
+  return add_cells(table, *header, values, given, how);
 }
 
 }  // namespace checkers

@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include "checkers/base/spelling.h"
@@ -17,31 +16,6 @@ bool has_name_of_bookkeeping(const RowTable::Column& column, std::string_view ex
     return !is_word_of(word, except) &&
            (is_word_of(word, kBookkeepingWords) || word == "id" || word == "is" || nanos_in(word) != 0);
   });
-}
-
-// An argument belongs to one kind of operation, and a word for failure to no read that returned a value. A field that
-// is neither, such as the name of a node or a position in a log, can only be a part of the key, or choose between kinds
-// of reads. Both are tried as other readings.
-bool is_bookkeeping_by_its_values(const RowTable::Column& column, const std::deque<Interval>& intervals) {
-  constexpr size_t kEnough = 8;  // reads, and writes
-  const bool has_many_values = column.samples.size() == RowTable::kSamples;
-  const std::string name = name_in_events(column);
-  std::set<std::string> of_answered_reads, of_others;
-  size_t reads = 0, writes = 0, blanks = 0;
-  for (const Interval& interval : intervals) {
-    if (interval.outcome != EventType::kOk) continue;
-    const std::optional<KeyValueVerb> verb = key_value_verb(interval.invocation.f);
-    const Value &asked = interval.invocation.fields[name], &answered = interval.fields[name];
-    const Value& value = says_nothing(answered) ? asked : answered;
-    if (!verb) return false;
-    blanks += says_nothing(value) || value == Value(0);
-    const bool shows_value = verb == KeyValueVerb::kGet && !says_nothing(interval.output);
-    reads += shows_value;
-    writes += verb != KeyValueVerb::kGet && !says_nothing(interval.invocation.value);
-    if (!has_many_values) (shows_value ? of_answered_reads : of_others).insert(text_of_cell(value));
-  }
-  // A struct has 0 where it has nothing, but a count may also begin at 0.
-  return reads >= kEnough && writes >= kEnough && (has_many_values ? blanks < kEnough : of_answered_reads == of_others);
 }
 
 void remove_field(Value& fields, const std::string& name) {
@@ -70,19 +44,8 @@ void drop(const RowTable::Column& column, std::deque<Interval>& intervals) {
   }
 }
 
-// Returns true if the field was taken away from the operations, so that the models need not refuse it.
-bool drop_if_bookkeeping(const RowTable::Column& column, std::deque<Interval>& intervals) {
-  const bool has_booleans = std::ranges::any_of(column.samples, &Value::is_bool);
-  const bool models_know_it = has_word_of(column.name, kBookkeepingWords) || column.name == "id";
-  if (has_booleans || models_know_it || has_word_of(column.name, kConditionWords) ||
-      !is_bookkeeping_by_its_values(column, intervals))
-    return false;
-  drop(column, intervals);
-  return true;
-}
-
 // A field without a role may be the key, or tell of the outcome, unless its name says otherwise.
-void add_doubts(RowAccount& account, const RowTable::Column& column, bool in_all, bool dropped) {
+void add_doubts(RowAccount& account, const RowTable::Column& column, bool in_all) {
   constexpr size_t kMaxOutcomes = 4;
   const std::string& path = column.path;
   const auto doubt = [&](std::string_view role, ReadingFlag other) {
@@ -95,11 +58,11 @@ void add_doubts(RowAccount& account, const RowTable::Column& column, bool in_all
   const bool may_be_key =
       has_key ? !has_name_of_bookkeeping(column, "")
               : folded(column.name) == "id" || !has_name_of_bookkeeping(column, " address addr index region zone ");
-  if (varies && may_be_key && (dropped || (in_all && column.repeats)))
+  if (varies && may_be_key && in_all && column.repeats)
     doubt(has_key ? "a part of the key" : "the key",
           {"field", "key=" + path + (has_key ? "," + account.paths(FieldRole::kKey) : "")});
   if (has_name_of_bookkeeping(column, " error exception ") || column.samples.size() > kMaxOutcomes ||
-      ((in_all || dropped) && !varies))
+      (in_all && !varies))
     return;
   for (const Value& value : column.samples) doubt("the outcome", {"unknown", path + "=" + text_of_cell(value)});
 }
@@ -132,8 +95,7 @@ void account_for_leftovers(RowAccount& account, const std::vector<int64_t>& rows
                                 {{"ignore", column.path}},
                                 {{"field", "output=" + column.path}}});
     }
-    const bool dropped = drop_if_bookkeeping(column, intervals);
-    add_doubts(account, column, std::cmp_greater_equal(rows[i], account.pairs.size()), dropped);
+    add_doubts(account, column, std::cmp_greater_equal(rows[i], account.pairs.size()));
   }
 }
 

@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "checkers/base/spelling.h"
@@ -15,10 +16,10 @@ namespace checkers {
 // In the name of a flag by which a conditional write says that its condition held.
 inline constexpr std::string_view kConditionHeldWords = " swapped applied ";
 
-// The meaning of a status such as "success", "timeout" or 503, if it has a common one.
+// How a status such as "success", "timeout" or 503 is read first, if the table of outcomes has it.
 std::optional<Meaning> outcome_named(const Value& status);
-// True for an error after which the request may have been carried out, such as a timeout.
-bool is_lost_answer(const std::string& error);
+// True if the table of outcomes takes the text for an error.
+bool looks_like_error(const std::string& text);
 
 class RowOutcomes {
  public:
@@ -27,8 +28,7 @@ class RowOutcomes {
     std::string said = {};  // as a rule would have it; empty if the row says nothing
     Value error = {};
     bool error_is_answer = false;
-    bool says_yes = false;              // a delete found its key, or the condition of a write held
-    std::optional<Meaning> other = {};  // what it may mean instead
+    bool says_yes = false;  // a delete found its key, or the condition of a write held
   };
 
   explicit RowOutcomes(RowAccount& account);
@@ -36,8 +36,8 @@ class RowOutcomes {
   // The columns that outcomes are read from.
   const std::vector<uint32_t>& columns() const { return columns_; }
   bool is_skipped(const RowTable::Row& row) const;
-  Outcome of(const RowTable::Row& row, std::optional<KeyValueVerb> verb, const std::string& key);
-  void add_doubts();  // after the last row
+  // Adds a doubt to the account for each other meaning that the row can have.
+  Outcome of(const RowTable::Row& row, std::optional<KeyValueVerb> verb, const Event& call);
 
  private:
   struct FieldRule {
@@ -45,40 +45,29 @@ class RowOutcomes {
     std::string pattern;
     Meaning meaning = Meaning::kOk;
   };
-  // What a flag such as `ok` says beyond its rows.
-  struct FlagUse {
-    bool never_false = true;      // a recorder in Go may leave out false
-    bool conditions_only = true;  // it is true only for conditional writes; the others have it because of a struct
-    bool writes_only = false;     // its name says that a write took effect, and no read has it set
+  // A column of true and false. A struct has it in the rows of all operations, but it may be about some only.
+  struct Flag {
+    bool never_false = true;  // a recorder in Go may leave out false
+    bool conditions_only = false, writes_only = false;
     std::set<std::string> true_for;
   };
+  struct Signals;
 
   std::optional<KeyValueVerb> verb_named(const std::string& name) const;
-  const Value& value_read(const RowTable::Row& row) const;
-  void find_word_of_answers(uint32_t column);
-  FlagUse use_of(uint32_t column) const;
-  void survey_flags();
+  void survey_flag(uint32_t column);
   bool fits(const FieldRule& rule, const RowTable::Row& row) const;
   std::optional<Outcome> by_rules(const RowTable::Row& row, std::optional<KeyValueVerb> verb) const;
-  Outcome by_status(uint32_t column, const RowTable::Row& row, std::optional<KeyValueVerb> verb) const;
-  void add_error(uint32_t column, const Value& error, std::optional<KeyValueVerb> verb, const std::string& key,
-                 const std::string& written, Outcome& outcome) const;
+  void add_flag(uint32_t column, const RowTable::Row& row, Signals& signals) const;
+  void add_text(uint32_t column, const std::string& text, Signals& signals) const;
   Outcome by_found(const RowTable::Row& row, std::optional<KeyValueVerb> verb) const;
-  Outcome guess(const RowTable::Row& row, std::optional<KeyValueVerb> verb, const std::string& key) const;
+  void doubt(const Signals& signals, Meaning other);
 
   RowAccount& account_;
   const RowTable& table_;
   std::vector<FieldRule> rules_;
   std::vector<uint32_t> columns_;
-  std::map<uint32_t, FlagUse> flags_;
-  uint32_t found_by_deletes_ = RowTable::kTop;  // the column in which some delete says that it found its key
-  std::map<uint32_t, Value> words_of_answers_;  // by column: an uncommon status under which reads return values
-  std::set<std::string> errors_of_writes_;
-  struct Doubted {
-    Meaning as_read, other;
-    bool is_error;
-  };
-  std::map<std::pair<std::string, Meaning>, Doubted> doubted_;  // by what was said, and its other meaning
+  std::map<uint32_t, Flag> flags_;
+  std::set<std::pair<std::string, Meaning>> doubted_;
 };
 
 }  // namespace checkers

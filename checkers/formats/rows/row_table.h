@@ -3,6 +3,7 @@
 
 #include <deque>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -42,6 +43,7 @@ class RowTable {
 
   RowTable() = default;
   RowTable(RowTable&&) = default;  // a copy's rows would point into the original
+  RowTable& operator=(RowTable&&) = default;
 
   // Adds a field to the next row. Returns false if that row has it already.
   bool add(std::string_view name, Value value);
@@ -56,9 +58,10 @@ class RowTable {
   Value whole(const Cell& cell) const;
   Value as_written(size_t row) const;
 
-  std::string rows_path;            // the array in which the rows stood, if an object was around it
-  std::vector<std::string> beside;  // the other fields of that object
-  int64_t broken_off = 0;           // the number of the last line, if it was incomplete and is ignored
+  std::string rows_path;             // the array in which the rows stood, if an object was around it
+  std::vector<std::string> beside;   // the other fields of that object
+  int64_t broken_off = 0;            // the number of the last line, if it was incomplete and is ignored
+  std::set<std::string> bare_words;  // words for null in CSV that are kept as text, because a put writes them
 
  private:
   uint32_t column_of(uint32_t parent, std::string_view name);

@@ -185,6 +185,10 @@ class RowTimes {
   static long double rounding_of(const Value& time) {
     return time.is_double() && time.number() > 0x1p53 ? time.number() * 0x1p-52 : 0;
   }
+  bool is_ambiguous(const Stamp& time) const { return !account_.given.times && may_occur_twice(time); }
+  static std::string why_ambiguous() {
+    return fmt::format("{}; if the clock was not set back, pass --times exact", kRepeatedHour);
+  }
   static std::string no_time(const Value& found) {
     return "a time must be a number or like 2026-01-31T12:00:00.250Z, found " + to_json(found);
   }
@@ -201,6 +205,7 @@ class RowTimes {
     if (says_nothing(from)) return "the operation has no start";
     const auto start = stamp(from);
     if (!start) return no_time(from);
+    if (is_ambiguous(*start)) return why_ambiguous();
     if (!clock_) clock_ = start->kind;
     interval.start = interval.end = start->at - rounding_of(from);
     start_tick_.note(start->at, from.is_int());
@@ -224,6 +229,7 @@ class RowTimes {
     // A language without null marks a missing end by 0, -1, the year 1 or its largest integer.
     if ((end->at <= 0 && end->at < start.at && start.at >= 0) || end->at >= 9.2e18L) return leave_open(interval);
     if (end->kind != clock_) return kMixedClocks;
+    if (is_ambiguous(*end)) return why_ambiguous();
     interval.end = end->at + rounding_of(to);
     end_tick_.note(end->at, to.is_int());
     end_tick_.doubles |= to.is_double();

@@ -12,30 +12,34 @@
 namespace checkers {
 namespace {
 
+template <typename Use>
+void each_scalar(const Value& value, const Use& use) {
+  for (const Value& each : value.list()) each_scalar(each, use);
+  if (!value.is_list() && !value.is_map() && !says_nothing(value)) use(value);
+}
+
 class RowValues : public ValueFlags {
  public:
   RowValues(RowAccount& account, std::deque<Interval>& intervals)
       : ValueFlags(account, intervals, account.paths(FieldRole::kOutput)), doubts_(account.doubts) {}
 
-  void read(std::map<size_t, Value> refusals) {
+  void read(std::map<size_t, Value> refusals, const std::set<std::string>& bare_words) {
     apply(std::move(refusals));
-    if (surveyed_) count_null_reads();
+    // In CSV, a word such as None that is written without quotes may be a value, or no value.
+    for (const std::string& word : bare_words) {
+      if (std::ranges::count(account_.given.rules, word, &GivenReading::Rule::text) == 0)
+        doubts_.push_back({ReadingDoubt::Effect::kEither,
+                           word + " may be a value, or stand for no value",
+                           {{"ok", word}},
+                           {{"absent", word}}});
+    }
+    if (!account_.given.values && !account_.given.for_program && !sees_only_written_) doubt_notation();
+    if (of_store_) count_null_reads();
   }
 
  private:
   void guess_at_values() override {
-    survey();
-    if (!account_.given.values_as_text && differs_in_notation()) {
-      if (matched_) {
-        doubts_.push_back({ReadingDoubt::Effect::kLaxer,
-                           "a read may return a value in another notation, as \"1\" for 1",
-                           {{"values", "exact"}},
-                           {{"values", "text"}}});
-      } else {
-        make_text();
-        survey();
-      }
-    }
+    of_store_ = true;
     if (!account_.given.ignores_output_of_appends && appends_may_return_later_values()) {
       doubts_.push_back({ReadingDoubt::Effect::kLaxer,
                          "an append may return a later value than the one that it made",
@@ -61,18 +65,13 @@ class RowValues : public ValueFlags {
     if (uncounted > 0) account_.meanings[Meaning::kAbsent]["null"] += uncounted;
   }
 
-  // Some servers look up their reply after the append, when other writes may have followed it. Then most replies
-  // contain what was appended, but not all end with it.
+  // Some servers look up their reply after the append, when other writes may have followed it.
   bool appends_may_return_later_values() const {
-    int64_t answers = 0, containing = 0, ending = 0;
     for (size_t i = 0; i < intervals_.size(); ++i) {
       const std::string &input = intervals_[i].invocation.value.string(), &output = intervals_[i].output.string();
-      if (verbs_[i] != kAppend || intervals_[i].outcome != EventType::kOk) continue;
-      ++answers;
-      containing += output.find(input) != std::string::npos;
-      ending += output.ends_with(input);
+      if (verbs_[i] == kAppend && output.find(input) != std::string::npos && !output.ends_with(input)) return true;
     }
-    return 2 * containing > answers && ending < answers;
+    return false;
   }
 
   // A struct has 0 or "" as the input of every read, and as the output of every plain write.
@@ -104,50 +103,69 @@ class RowValues : public ValueFlags {
     }
   }
 
-  void survey() {
+  // A client or a spreadsheet may have changed how a value is spelt between its write and its read.
+  void doubt_notation() {
+    ValueIds ids;
+    List written;
+    const auto write = [&](const Value& value) {
+      if (ids.id(value) == written.size()) written.push_back(value);
+    };
+    for (size_t i = 0; i < intervals_.size(); ++i) {
+      const Value& input = intervals_[i].invocation.value;
+      if (verbs_[i] != kGet)
+        each_scalar(verbs_[i] == kCas && !input.list().empty() ? input.list().back() : input, write);
+    }
+    std::set<std::string> texts, numbers;  // of the values that nobody wrote
+    const auto see = [&](const Value& value) {
+      if (ids.find(value) == kNoNumber && texts.insert(bare_text(value)).second)
+        numbers.insert(to_json(with_numbers(value)));
+    };
+    for (size_t i = 0; i < intervals_.size(); ++i) {
+      if (verbs_[i] == kCas) each_scalar(intervals_[i].invocation.value, see);
+      if (verbs_[i] == kGet || !verbs_[i]) each_scalar(intervals_[i].output, see);
+    }
+    if (texts.empty()) return;
+    const auto as_text = [&](const Value& value) { return texts.contains(bare_text(value)); };
+    const auto as_number = [&](const Value& value) { return numbers.contains(to_json(with_numbers(value))); };
+    const bool text = of_store_ && std::ranges::any_of(written, as_text);
+    if (!text && (std::ranges::count(verbs_, kAppend) > 0 || std::ranges::none_of(written, as_number))) return;
+    doubts_.push_back(
+        {ReadingDoubt::Effect::kLaxer,
+         fmt::format("a value may come back in another notation, as {}", text ? "\"1\" for 1" : "1.1 for 1.10"),
+         {{"values", "exact"}},
+         {{"values", text ? "text" : "numbers"}}});
+  }
+
+  // A read may return what nobody wrote because it stands for an absent key or an error. The commonest are tried so.
+  void explain_unwritten() {
+    constexpr size_t kMaxMarks = 3, kLongestMark = 40;
+    const bool appends = std::ranges::count(verbs_, kAppend) > 0;
     ValueIds written;
-    each_written([&](const Value& value) {
-      if (!value.is_map() && !value.is_list()) written.id(value);
-    });
-    surveyed_ = true;
-    unwritten_.clear();
-    matched_ = false;
-    appends_ = std::ranges::count(verbs_, kAppend) > 0;
+    each_written([&](const Value& value) { written.id(value); });
+    std::map<std::string, int64_t> unwritten;  // with the number of reads
+    bool matched = appends;
+    sees_only_written_ = std::ranges::count(verbs_, kCas) == 0;
     for (size_t i = 0; i < intervals_.size(); ++i) {
       const Value& output = intervals_[i].output;
       if (verbs_[i] != kGet || intervals_[i].outcome != EventType::kOk || says_nothing(output)) continue;
-      const bool whole = !output.map().empty() || !output.list().empty();
-      if (whole || written.find(output) != kNoNumber) {
-        matched_ = true;
-      } else if (!appends_ || output.string().size() <= kLongestMark) {
-        ++unwritten_[text_of_cell(output)];
+      const bool is_written = written.find(output) != kNoNumber;
+      sees_only_written_ &= is_written;
+      if (is_written || !output.map().empty() || !output.list().empty()) {
+        matched = true;
+      } else if (!appends || output.string().size() <= kLongestMark) {
+        ++unwritten[text_of_cell(output)];
       }
     }
-    if (!unwritten_.empty()) each_written([this](const Value& value) { texts_.insert(bare_text(value)); });
-    if (appends_) std::erase_if(unwritten_, [this](const auto& one) { return is_appended(one.first); });
-  }
-
-  bool is_appended(const std::string& text) const {
-    for (size_t from = 1; from < text.size() && text.size() <= kLongestMark; ++from) {
-      if (texts_.contains(text.substr(from))) return true;
-    }
-    return false;
-  }
-
-  bool differs_in_notation() const {
-    return std::ranges::any_of(unwritten_, [this](const auto& one) { return texts_.contains(bare_text(one.first)); });
-  }
-
-  void explain_unwritten() {
-    constexpr size_t kMaxMarks = 3;  // a recorder has few words for "absent"; many are values that were there before
+    if (!unwritten.empty()) each_written([this](const Value& value) { texts_.insert(bare_text(value)); });
     std::vector<std::pair<std::string, int64_t>> marks;
-    for (const auto& [text, count] : unwritten_) {
+    for (const auto& [text, count] : unwritten) {
       const auto is_ruled = [&shown = text](const GivenReading::Rule& rule) { return matches(rule.text, shown); };
-      if (!texts_.contains(bare_text(text)) && std::ranges::none_of(account_.given.rules, is_ruled))
-        marks.emplace_back(text, count);
+      bool is_known = texts_.contains(bare_text(text)) || std::ranges::any_of(account_.given.rules, is_ruled);
+      for (size_t from = 1; appends && from < text.size(); ++from) is_known |= texts_.contains(text.substr(from));
+      if (!is_known) marks.emplace_back(text, count);
     }
     std::ranges::stable_sort(marks, std::ranges::greater(), [](const auto& mark) { return mark.second; });
-    if (!matched_ && !appends_ && marks.size() > kMaxMarks && !account_.given.values_as_text) {
+    if (!matched && marks.size() > kMaxMarks && !account_.given.values) {
       doubts_.push_back({ReadingDoubt::Effect::kLaxer,
                          "no read returns a value that was written, so they may be encoded differently",
                          {{"values", "exact"}},
@@ -174,10 +192,8 @@ class RowValues : public ValueFlags {
     const std::string word = folded(text);
     if (text == "ErrNoKey") return;  // the model of key-value stores knows it
     if (says_not_found(word) || says_null(word)) return give_meaning(text, Meaning::kAbsent);
-    if (outcome_named(text) == Meaning::kUnknown && !std::ranges::all_of(text, is_digit))
-      return give_meaning(text, Meaning::kUnknown);
     if (resembles_written(text)) return;
-    const bool is_error = is_lost_answer(text) || word.find("err") != std::string::npos;
+    const bool is_error = looks_like_error(text);
     const std::string_view means = is_error ? "be an error" : "mean that the key was absent";
     doubts_.push_back({ReadingDoubt::Effect::kLaxer,
                        fmt::format("reads returned {}, which nobody wrote and which may {}", text, means),
@@ -185,18 +201,15 @@ class RowValues : public ValueFlags {
                        {{is_error ? "unknown" : "absent", text}}});
   }
 
-  static constexpr size_t kLongestMark = 40;
-
   std::vector<ReadingDoubt>& doubts_;
-  bool surveyed_ = false, appends_ = false;
-  bool matched_ = false;                      // some read returned what was written
-  std::map<std::string, int64_t> unwritten_;  // with the number of reads
+  bool of_store_ = false;
+  bool sees_only_written_ = false;  // no value can be in another notation, so the search for one is saved
 };
 
 }  // namespace
 
 void read_values(RowAccount& account, std::deque<Interval>& intervals, std::map<size_t, Value> refusals) {
-  RowValues(account, intervals).read(std::move(refusals));
+  RowValues(account, intervals).read(std::move(refusals), account.table->bare_words);
 }
 
 }  // namespace checkers

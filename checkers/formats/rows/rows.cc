@@ -181,6 +181,7 @@ class RowInterpreter {
     if (auto error = why_reads_cannot_match_writes()) return tl::unexpected(std::move(*error));
     if (!named_.empty()) number_names();
     if (table_.broken_off > 0) builder_.note_broken_off(table_.broken_off);
+    account_.broken_off = table_.broken_off;
     for (const std::string& path : account_.given.ignored()) {
       if (table_.column_at(path) == RowTable::kTop) builder_.history.notes.push_back(note_on_missing_field(path));
     }
@@ -227,24 +228,6 @@ class RowInterpreter {
       }
     }
     if (account_.pairs.empty()) return RowError{0, "expected operations, found none"};
-    return why_outcomes_are_unreadable();
-  }
-
-  std::optional<RowError> why_outcomes_are_unreadable() const {
-    for (const uint32_t i : fields_[kOutcome]) {
-      const RowTable::Column& column = table_.columns()[i];
-      const auto is_known = [](const Value& word) { return outcome_named(word).has_value(); };
-      if (column.samples.empty() || is_flag(column) || !account_.given.rules.empty() ||
-          std::ranges::any_of(column.samples, is_known))
-        continue;
-      const auto row =
-          std::ranges::find(table_.rows(), column.samples[0], [i](const RowTable::Row& one) { return one[i]; });
-      return RowError{
-          static_cast<size_t>(row - table_.rows().begin()),
-          fmt::format(
-              "the outcome must be ok, fail or info, found {}: say what it means with {}, --failed or --unknown",
-              to_json(column.samples[0]), as_typed({{"ok", text_of_cell(column.samples[0])}}))};
-    }
     return std::nullopt;
   }
 
@@ -261,13 +244,12 @@ class RowInterpreter {
       if (pair.answer == RowPair::kNoReturn) {
         ++account_.meanings[Meaning::kUnknown]["no return"];
       } else {
-        RowOutcomes::Outcome outcome = outcomes.of(table_.rows()[pair.answer], name.verb, interval.invocation.key);
+        RowOutcomes::Outcome outcome = outcomes.of(table_.rows()[pair.answer], name.verb, interval.invocation);
         if (outcome.meaning != Meaning::kOk && may_show_held_value(interval, name.verb))
           refusals_[intervals_.size() - 1] = std::exchange(interval.output, Value());
         apply(std::move(outcome), interval);
       }
     }
-    outcomes.add_doubts();
     if (delete_refused_ && !fields_.has(kFound) && !account_.given.for_program) mark_deletes_as_found(intervals_);
     left_ = cells.left();
     return std::nullopt;

@@ -53,6 +53,9 @@ bool looks_like_csv(std::string_view head);
 std::optional<ReadError> add_csv_rows(RowTable& table, std::string_view text, const GivenReading& given,
                                       const Reading& how);
 
+// "OP_GET" and "kvGet" are get, and "Enqueue" is enqueue. Returns "" if the name has no common form.
+std::string common_name_of(const std::string& name);
+
 // The steps of read_rows(), in its order. intervals[i] belongs to account.pairs[i].
 void name_operations(RowAccount& account);  // row_names.cc
 std::optional<RowError> read_times(RowAccount& account, std::deque<Interval>& intervals,

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <map>
 #include <sstream>
 
@@ -266,6 +267,139 @@ TEST(EveryFormat, TakesFieldsOfEventsInRules) {
   EXPECT_EQ(verdict_on(history, {{"failed", "stored=false"}, {"ignore", "meta.colour"}}), "valid");
   EXPECT_EQ(verdict_on(history, {{"skip", "stored=false"}, {"ignore", "meta"}}), "valid");
   EXPECT_EQ(verdict_on(history, {{"ignore", "stored,meta"}}), "invalid");
+}
+
+// Texts that mean something as an outcome, as an error or in a spreadsheet. Neighbours resemble each other.
+const std::vector<std::string> kHostile = {"leader",
+                                           "timeout",
+                                           "NA",
+                                           "null",
+                                           "None",
+                                           "nil",
+                                           "NaN",
+                                           "1.10",
+                                           "1.1",
+                                           "1.0",
+                                           "1",
+                                           "01",
+                                           "0",
+                                           "-1",
+                                           "503",
+                                           "ok",
+                                           "OK",
+                                           "fail",
+                                           "aborted",
+                                           "error",
+                                           "true",
+                                           "True",
+                                           "false",
+                                           "get",
+                                           "a,b",
+                                           "reset",
+                                           "NotFound",
+                                           "not found",
+                                           "connection closed"};
+
+struct Step {
+  std::string f;
+  uint32_t key = 0;
+  std::vector<uint32_t> values;  // what a write writes, a cas expects and writes, or a read returns
+  std::string outcome;           // as in Jepsen
+  bool error_quotes = false;     // in rows, the error of an `info` names the key and the values
+};
+
+// A store that sometimes returns an old value, or none.
+std::vector<Step> random_steps(Random& random) {
+  std::vector<Step> steps;
+  std::map<uint32_t, std::vector<uint32_t>> past;
+  for (uint32_t left = 5 + random.below(8); left > 0; --left) {
+    Step step{"write", random.below(3), {random.below(6)}, random.one_in(5) ? "info" : "ok", random.one_in(2)};
+    std::vector<uint32_t>& written = past[step.key];
+    if (!written.empty() && random.one_in(2)) {
+      step.f = "read";
+      step.values = {random.one_in(8) ? written[random.below(static_cast<uint32_t>(written.size()))] : written.back()};
+      if (step.outcome != "ok" || random.one_in(12)) step.values.clear();
+    } else {
+      if (!written.empty() && random.one_in(3)) step.f = "cas", step.values = {written.back(), step.values[0]};
+      if (random.one_in(8)) step.outcome = "fail";
+      if (step.outcome == "ok" || random.one_in(2)) written.push_back(step.values.back());
+    }
+    steps.push_back(step);
+  }
+  return steps;
+}
+
+std::string csv_cell(const Value& value) {
+  if (value.is_null() || value.is_int()) return text_of_cell(value);
+  std::string cell = "\"";
+  for (const char c : text_of_cell(value)) cell += c == '"' ? "\"\"" : std::string(1, c);
+  return cell + "\"";
+}
+
+// `names` has three keys, and then six values.
+std::string file_with_names(const std::vector<Step>& steps, const std::vector<std::string>& names, Format format) {
+  std::string text = format == Format::kCsv ? "f,key,input,output,status,error,start,end\n" : "";
+  int at = 0;
+  for (const Step& step : steps) {
+    List values;
+    for (const uint32_t value : step.values) values.push_back(names[3 + value]);
+    const Value key = names[step.key], value = values.size() == 2 ? Value(values)
+                                               : values.empty()   ? Value()
+                                                                  : values[0];
+    const Value input = step.f == "read" ? Value() : value, output = step.f == "read" ? value : Value();
+    const std::string error = step.error_quotes ? fmt::format("bad {} in {}", to_json(input), key.string()) : "timeout";
+    const Map row = {{"f", step.f},
+                     {"key", key},
+                     {"input", input},
+                     {"output", output},
+                     {"status", step.outcome == "info" ? Value() : Value(step.outcome == "ok" ? "ok" : "aborted")},
+                     {"error", step.outcome == "info" ? Value(error) : Value()},
+                     {"start", at += 2},
+                     {"end", at + 1}};
+    if (format == Format::kJsonRows) text += line_of(row, format);
+    for (size_t i = 0; format == Format::kCsv && i < row.size(); ++i)
+      text += csv_cell(row[i].second) + (i + 1 < row.size() ? "," : "\n");
+    for (const auto& [type, shown] : {std::pair<std::string, Value>("invoke", input), {step.outcome, value}}) {
+      if (format < Format::kJsonRows)
+        text += line_of({{"process", at}, {"type", type}, {"f", step.f}, {"value", List{key, shown}}}, format);
+    }
+  }
+  return text;
+}
+
+std::vector<std::string> hostile_names(Random& random) {
+  std::vector<std::string> names;
+  for (const uint32_t count : {3U, 6U}) {
+    std::vector<std::string> left = kHostile;
+    const uint32_t near = random.below(static_cast<uint32_t>(left.size()));
+    for (uint32_t i = 0; i < count; ++i) {
+      const auto place = left.begin() + (random.one_in(4) ? random.below(100) : near) % std::ssize(left);
+      names.push_back(*place);
+      left.erase(place);
+    }
+  }
+  return names;
+}
+
+TEST(EveryFormat, GivesTheSameVerdictIfKeysAndValuesAreRenamed) {
+  const std::vector<std::string> plain = {"kx", "ky", "kz", "va", "vb", "vc", "vd", "ve", "vf"};
+  std::map<std::string, int> verdicts;
+  for (uint64_t seed = 0; seed < 600 && !HasFailure(); ++seed) {
+    Random random(seed);
+    const std::vector<Step> steps = random_steps(random);
+    const std::vector<std::string> names = hostile_names(random);
+    CheckOptions how;
+    // Keys may start with 0 unless the user says otherwise (judge/first_values.h).
+    if (std::ranges::count(names, "0") > 0) how.initial = Value();
+    for (const Format format : {Format::kEdn, Format::kLog, Format::kJsonLines, Format::kJsonRows, Format::kCsv}) {
+      const std::string text = file_with_names(steps, plain, format), renamed = file_with_names(steps, names, format);
+      const std::string verdict = verdict_on(text, {}, false, how);
+      ++verdicts[verdict];
+      EXPECT_EQ(verdict_on(renamed, {}, false, how), verdict) << "seed " << seed << "\n" << text << "\n" << renamed;
+    }
+  }
+  EXPECT_EQ(verdicts.size(), 3U) << "no file is refused";
+  for (const char* verdict : {"valid", "invalid", "unknown"}) EXPECT_GT(verdicts[verdict], 150) << verdict;
 }
 
 }  // namespace every_format

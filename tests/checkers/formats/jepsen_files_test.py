@@ -44,7 +44,7 @@ LINES = "\n".join(MAPS)
     (f"({LINES})", VALID),
     (f"; a comment\n[{LINES}]", VALID),
     ("(" + " ".join(f"#jepsen.history.Op{each}" for each in MAPS) + ")", VALID),
-    (LINES + "\n{:type :invoke, :proc", VALID),
+    (LINES + "\n{:type :invoke, :proc", UNKNOWN),
     ("{:type :info, :process 1, :f :start-logging, :time 0}\n" + LINES, VALID),
     ("{:type :ok, :process 1, :f :write, :time 0}\n" + LINES, BAD_INPUT),
     (f"({LINES}", BAD_INPUT),
@@ -54,6 +54,43 @@ def test_edn_is_parsed_alike_as_events_and_as_rows(harness, text, code):
     (harness.folder / "h.edn").write_text(text)
     harness("check h.edn", expect=code)
     harness("check h.edn --field process=process", expect=code)
+
+
+@pytest.mark.parametrize("seen", [3, 4])
+@pytest.mark.parametrize("form, rest", [
+    ("{{:type :{} :process 0 :f :{} :value {}}}\n", "{:type :invoke :process 1 :f :wri"),
+    ('{{"type": "{}", "process": 0, "f": "{}", "value": {}}}\n', '{"type": "invoke", "proc'),
+    ("0\t:{}\t:{}\t{}\n", "1\t:invoke\t:write\t4"), ("0\t:{}\t:{}\t{}\n", "1\t:inv")])
+def test_a_file_that_is_cut_off_gets_no_verdict(harness, form, rest, seen):
+    nothing = "null" if '"' in form else "nil"
+    text = "".join(form.format(*event) for event in (*EVENTS[:2], ("invoke", "read", nothing), ("ok", "read", seen)))
+    (harness.folder / "h").write_text(text)
+    harness("check h", expect=VALID if seen == 3 else INVALID)
+    (harness.folder / "h").write_text(text + rest)
+    assert "cut off in line 5" in harness("check h", expect=UNKNOWN).text
+
+
+def test_a_violation_in_a_run_stands_if_its_history_is_cut_off(harness):
+    harness("run --sim --seed 1 -w register --strict --time-limit 1s")
+    records = harness.history()
+    for forged, code in ((False, UNKNOWN), (True, INVALID)):
+        read = next(each for each in records if each.get("type") == "ok" and each["f"] == "read" and each["value"])
+        read["value"] = [123456789] if forged else read["value"]
+        (harness.folder / "h.jsonl").write_text("".join(json.dumps(each) + "\n" for each in records) + '{"type": "pha')
+        harness("check h.jsonl", expect=code)
+
+
+@pytest.mark.parametrize("seen, codes", [(4, VALID), (3, (INVALID, UNKNOWN))])
+@pytest.mark.parametrize("field", [":current 4", ':leader-term {:a 1} :result "x" :error :retried'])
+@pytest.mark.parametrize("owner", range(4))
+def test_a_field_of_completions_does_not_make_a_valid_history_unknown(harness, owner, field, seen, codes):
+    steps = [("write", 3, "ok", 3), ("cas", "[3 4]", "ok", "[3 4]"), ("cas", "[1 2]", "fail", "[1 2]"),
+             ("read", "nil", "ok", seen)]
+    (harness.folder / "h.edn").write_text("".join(
+        f"{{:type :invoke :process 0 :f :{f} :value {asked}}}\n"
+        f"{{:type :{kind} :process 0 :f :{f} :value {answer} {field if at == owner else ''}}}\n"
+        for at, (f, asked, kind, answer) in enumerate(steps)))
+    harness("check h.edn", expect=codes)
 
 
 def test_the_results_of_final_polls_come_from_history_txt(harness):

@@ -107,7 +107,8 @@ class TestOperations(Case):
     def test_an_error_is_an_answer_only_if_it_says_that_there_is_no_key(self) -> None:
         cases: list[tuple[int, Row]] = [
             (INVALID, {"error": "key not found"}), (INVALID, {"Err": "ErrNoKey"}), (INVALID, {"status": 200, "ok": True}),
-            (VALID, {"error": "leader not found"}), (VALID, {"error_message": "timeout"}), (VALID, {"is_error": True})]
+            (VALID, {"error": "leader not found"}), (VALID, {"error_message": "timeout"}), (UNKNOWN, {"is_error": True}),
+            (VALID, {"timed_out": True})]
         for code, change in cases:
             self.expect(code, lines([row(0, "write", 1, 1, 2), row(0, "read", 1, 3, 4), row(0, "read", None, 5, 6) | change]))
 
@@ -141,9 +142,9 @@ class TestOperations(Case):
         later = [row(0, "read", None, 5, 6), row(0, "read", 1, 7, 8), row(0, "write", 2, 9, 10)]
         cases: list[tuple[int, Row]] = [
             (INVALID, {}), (VALID, {"end": None}), (VALID, {"end": 0}), (VALID, {"end": 2**63 - 1}), (VALID, {"error": "EOF"}),
-            (VALID, {"status": "info"}), (INVALID, {"outcome": "fail", "end": None}), (REFUSED, {"outcome": "so-so"}),
+            (VALID, {"status": "info"}), (INVALID, {"outcome": "fail", "end": None}), (UNKNOWN, {"outcome": "so-so"}),
             (VALID, {"end": float("nan")}), (VALID, {"status": "failed", "error": "timed out"}),
-            (INVALID, {"status": "failed", "error": "no leader"})]
+            (UNKNOWN, {"status": "failed", "error": "no leader"}), (INVALID, {"status": "fail", "error": "no leader"})]
         for code, change in cases:
             self.expect(code, lines([row(0, "write", 1, 1, 2) | change, *later]))
 
@@ -197,7 +198,7 @@ class TestReadings(Case):
                 {"start": 0, "end": 99, "faults": [{"node": "n1"}], "run": {"ops": rows}},
                 [one | {"result": "ok"} for one in rows],
                 [one | {"outcome": "ok"} for one in rows] + [rows[0] | {"value": "z", "outcome": "rejected"}],
-                [{"Input": asked(one, int(one["op"] == "put")), "Output": seen(one)} | times(one) for one in rows],
+                [{"Input": asked(one, one["op"]), "Output": seen(one)} | times(one) for one in rows],
                 [{"op": one["op"], "args": ["x"] + [one["value"]] * (one["op"] == "put"), "result": seen(one)["Value"]}
                  | times(one) for one in rows],
                 [{"op": {one["op"].title(): {"key": "x"} | ({"value": one["value"]} if one["op"] == "put" else {})},
@@ -210,7 +211,7 @@ class TestReadings(Case):
                 [one | {"status": "found" if one["op"] == "get" else "ok"} for one in rows],
                 [{"op": one["op"], "input_value": asked(one, 0)["Value"], "response_value": seen(one)["Value"],
                   "verdict": "SUCCESS", "final_success": True} | times(one) for one in rows],
-                [{"Kind": int(one["op"] == "get"), "Key": "x", "Value": asked(one, 0)["Value"], "Outcome": seen(one)}
+                [{"Kind": one["op"], "Key": "x", "Value": asked(one, 0)["Value"], "Outcome": seen(one)}
                  | times(one) for one in rows],
                 [{"invoke": {"op": {"kind": one["op"], "key": "x"}}, "value": one["value"], "invoke_time": one["start"],
                   "ret_time": one["end"]} for one in rows],
@@ -225,23 +226,26 @@ class TestReadings(Case):
                 self.expect(code, json.dumps(shape))
             self.expect(code, lines([{"seed": 7}, *rows]), "1 skipped")
 
-    def test_a_field_is_bookkeeping_if_its_values_show_that(self) -> None:
+    def test_a_field_is_bookkeeping_only_if_its_name_says_so(self) -> None:
         def history(last: int, field: Callable[[int, Row], Row]) -> str:
             rows = calls(*(one for value in range(1, 21) for one in (put(value), get(value))), get(last))
             return lines(one | field(at, one) for at, one in enumerate(rows))
 
         for code, last in ((VALID, 20), (INVALID, 19)):
-            self.expect(code, history(last, lambda at, _: {"target": f"n{at % 5}", "pos": at}), '"target" in 41')
+            self.expect(code, history(last, lambda at, _: {"node": f"n{at % 5}", "log_index": at}), '"node" in 41')
+            unclear = history(last, lambda at, _: {"target": f"n{at % 5}", "pos": at})
+            self.expect(UNKNOWN, unclear, "--ignore target")
+            self.expect(code, unclear, "", "--ignore", "target,pos")
         # An argument of writes, a word that only writes have, a lifetime, and a kind of read.
         self.expect(UNKNOWN, history(19, lambda at, one: {"keep": at} if one["op"] == "put" else {}), "--ignore keep")
         self.expect(UNKNOWN, history(19, lambda at, _: {"rc": 9 if at == 38 else at % 5}), "--ignore rc")
         self.expect(UNKNOWN, history(19, lambda at, _: {"ttl": 5}), "--ignore ttl")
-        self.expect(UNKNOWN, history(19, lambda at, _: {"how": "weak" if at in (0, 40) else "strong"}), "how=weak")
+        self.expect(UNKNOWN, history(19, lambda at, _: {"how": "weak" if at in (0, 40) else "strong"}), "--ignore how")
         blocks = calls(*(put(block, offset=block, op=f) for f in ("put", "get") for block in range(1, 21)))
-        self.expect(UNKNOWN, lines(blocks), "key=offset,key")
+        self.expect(UNKNOWN, lines(blocks), "--ignore offset")
 
     def test_a_status_that_only_some_answered_reads_have_stays_in_doubt(self) -> None:
-        self.expect(UNKNOWN, lines(calls(put("a"), put("b"), get("b", status="ok"), get("a", status="cached"))), "--ok cached")
+        self.expect(UNKNOWN, lines(calls(put("a"), put("b"), get("b", status="ok"), get("a", status="cached"))), "--ok status=cached")
         self.expect(INVALID, lines(calls(put("a", status="ok"), get(status="nil"))), "1 of them found no value")
 
     def test_a_swap_may_return_the_value_that_it_left(self) -> None:
@@ -281,11 +285,13 @@ class TestReadings(Case):
             self.expect(INVALID, lines(calls(*written, missed)))
             self.expect(INVALID, lines(calls(missed, *written, deleted, deleted)))
             self.expect(VALID, lines(calls(*written, deleted, deleted)))
-            self.expect(UNKNOWN, lines(calls(*written, {**missed, detail: "404"})), "--refused 404")
+            self.expect(UNKNOWN, lines(calls(*written, {**missed, detail: "404"})), "--refused result_class=")
         written = put("a", status="ok"), get("a", status="ok")
-        self.expect(UNKNOWN, lines(calls(*written, {"op": "delete", "status": "MISSING"})), "--refused MISSING")
-        self.expect(VALID, lines(calls(*written, {"op": "delete", "status": "LATER"}, put("b", status="LATER"),
-                                       {"op": "delete", "status": "ok"})))
+        self.expect(UNKNOWN, lines(calls(*written, {"op": "delete", "status": "MISSING"})), "--refused status=MISSING")
+        later = lines(calls(*written, {"op": "delete", "status": "LATER"}, put("b", status="LATER"),
+                            {"op": "delete", "status": "ok"}))
+        self.expect(UNKNOWN, later, "--unknown status=LATER")
+        self.expect(VALID, later, "", "--unknown", "LATER")
 
     def test_log_lines_need_their_columns_named(self) -> None:
         for columns, log in (
@@ -306,7 +312,7 @@ class TestReadings(Case):
     def test_a_refused_write_that_is_read_is_not_valid(self) -> None:
         writes = put("a", outcome="ok"), put("b", outcome="refused")
         self.expect(VALID, lines(calls(*writes, get("a", outcome="ok"))))
-        self.expect(UNKNOWN, lines(calls(*writes, get("b", outcome="ok"))), "invalid with --failed refused")
+        self.expect(UNKNOWN, lines(calls(*writes, get("b", outcome="ok"))), "invalid with --failed outcome=refused")
 
     def test_an_answer_may_repeat_the_key_but_not_name_another(self) -> None:
         def history(value: str, key: str) -> str:
@@ -321,13 +327,16 @@ class TestReadings(Case):
         self.expect(VALID, history, "", "--model", "queue", "--absent=-1")
 
     def test_spellings_of_a_correct_store(self) -> None:
-        for rows in (calls(get("NotFound"), put("a"), get("a")), calls(put(1), get("1"), put(2), get("b'2'")),
+        for rows in (calls(get("NotFound"), put("a"), get("a")),
                      calls(put("a"), put("b", client_timeout=True), get("a")),
                      calls(put("a"), get("a", found=True), get("", key="y", found=False)),
                      calls(put("a"), {"op": "cas", "old": "z", "value": "b"}, get("a"),
                            {"op": "cas", "old": "a", "value": "c", "swapped": True}, get("c"))):
             self.expect(VALID, lines(rows))
-        self.expect(INVALID, lines(calls(put(1), put(2), get("1"))), "compared as text")
+        as_text = lines(calls(put(1), get("1"), put(2), get("b'2'")))
+        self.expect(UNKNOWN, as_text, "--values text")
+        self.expect(VALID, as_text, "compared as text", "--values", "text")
+        self.expect(INVALID, lines(calls(put(1), put(2), get("1"))), "even with --values text")
         self.expect(INVALID, lines(calls(put("a"), get("NotFound"))), "1 of them found no value")
         self.expect(VALID, lines(calls(put("NotFound"), get("NotFound"))), "2 ok; 0 failed")
         self.expect(VALID, lines(calls(get(), put("a"), get("a"))), "1 of them found no value")
@@ -343,6 +352,8 @@ class TestReadings(Case):
                  for f, value, ts, latency in (("put", "a", 1, 1), ("put", "b", 10, 5), ("get", "a", 12, 1))]
         for rows in (calls(put("a"), get("a"), get(error="redis: nil")),
                      calls(put("a"), get("a"), get(error="no entry x in shard 12"), get(error="timeout")),
+                     calls(put("a"), get("a"), get(error="leveldb: not found")),
+                     calls(put("a"), get("a"), get(error="oops"), put("b", error="oops")),
                      calls(put("a"), get("a"), get(ok=False)),
                      calls(put("a"), put("b", status="stored"), get("a", status="ok")),
                      calls(put("a", status="failed"), get("a"), put("b", status="ok")),
@@ -359,10 +370,9 @@ class TestReadings(Case):
 
     def test_a_guess_that_changes_nothing_is_no_obstacle(self) -> None:
         self.expect(VALID, lines(calls(get(error="redis: nil"), put("a"), get("a"))))
-        self.expect(VALID, lines(calls(put("a"), get("a"), get(error="oops"), put("b", error="oops"))))
+        self.expect(VALID, lines(calls(get(error="oops"), put("a"), get("a"), put("b", error="oops"))))
         self.expect(INVALID, lines(calls(get(-1), put(1), put(2), get(1))), "time 35 (line 4)")
         self.expect(INVALID, lines(calls(put("a", node="n1"), get(node="n2"), get("a", node="n1"))))
-        self.expect(INVALID, lines(calls(put("a"), get(error="leveldb: not found"))))
 
     def test_flags_correct_the_reading(self) -> None:
         flags = shlex.split("--rows log --field start=at.a --field duration=at.b --field operation=do --field key=db,row"
@@ -377,14 +387,14 @@ class TestReadings(Case):
             self.expect(code, history, "", *flags)
         plain = lines(calls(put("a"), get("a")))
         for says, flag in (("no row has the field", "--field=key=k"), ("the roles are", "--field=keys=key"),
-                           ("no such array", "--rows=a"), ("exact or text", "--values=7"), ("ns, us, ms or s", "--unit=start=days")):
+                           ("no such array", "--rows=a"), ("text or numbers", "--values=7"), ("ns, us, ms or s", "--unit=start=days")):
             self.expect(REFUSED, plain, says, flag)
         self.expect(REFUSED, "0 :invoke :read nil\n", "do not apply to the format jepsen-log", "--field=key=k")
         self.expect(REFUSED, "w(1,1,0,0)\n", "do not apply to the format plume", "--absent=0")
         self.expect(REFUSED, json.dumps({"a": calls(put("a")), "b": calls(get("a"))}), "--rows a, --rows b")
         self.expect(UNKNOWN, lines({"op": f, "input": asked, "output": got, "start": at, "end": at}
                                    for f, asked, got, at in (("store", 1, None, 1), ("load", None, 1, 2))),
-                    "--operation load=get --operation store=put")
+                    "--operation load=NAME --operation store=NAME")
 
     def test_the_reading_is_shown(self) -> None:
         history = lines(calls(put("a", node="n1"), put("b", error="EOF"), get("a"), get(key="y", error="key not found")))
@@ -546,12 +556,11 @@ class TestNumberedOperations(Case):
     def history(*each: tuple[int, str, str]) -> str:
         return lines(calls(*({"op": op, "value": value, "output": output} for op, value, output in each)))
 
-    def test_a_put_is_no_append_because_it_is_the_end_of_another_value(self) -> None:
+    def test_the_user_says_what_the_numbers_mean(self) -> None:
         for read, code in ("49249", VALID), ("49", INVALID):
-            self.expect(code, self.history((1, "49", ""), (2, "249", ""), (0, "", "49249"), (0, "", read)))
-
-    def test_appends_without_puts_are_only_suggested(self) -> None:
-        self.expect(UNKNOWN, self.history((2, "a", ""), (2, "b", ""), (0, "", "ab")), "--operation 2=append")
+            history = self.history((1, "49", ""), (2, "249", ""), (0, "", "49249"), (0, "", read))
+            self.expect(UNKNOWN, history, "--operation 0=NAME --operation 1=NAME --operation 2=NAME")
+            self.expect(code, history, "", "--operation", "0=get", "--operation", "1=put", "--operation", "2=append")
 
     def test_reads_may_carry_an_unused_value(self) -> None:
         named = "--operation", "0=get", "--operation", "1=put"
