@@ -11,6 +11,8 @@ set_target_properties(dynamocs_checkers PROPERTIES UNITY_BUILD ON UNITY_BUILD_BA
 target_compile_features(dynamocs_checkers PUBLIC cxx_std_20)
 target_include_directories(dynamocs_checkers PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(dynamocs_checkers PUBLIC fmt::fmt)
+find_path(RAPIDJSON_INCLUDE_DIR rapidjson/reader.h REQUIRED)
+target_include_directories(dynamocs_checkers SYSTEM PRIVATE ${RAPIDJSON_INCLUDE_DIR})
 
 # A project that wants only the checkers need not have these two.
 if(NOT TARGET nlohmann_json::nlohmann_json)

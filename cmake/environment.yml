@@ -23,6 +23,7 @@ dependencies:
   - lmdb
   - nlohmann_json
   - rapidcheck
+  - rapidjson
   - tomlplusplus
   - xxhash
   - python # for the examples and the lab

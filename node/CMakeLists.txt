@@ -85,6 +85,6 @@ cold_sources(node_core
   commands/ring_view.cc
   reconfiguration/paxos.cc
   wire/greeting.cc)
-target_link_libraries(node_core PUBLIC fmt::fmt)
+target_link_libraries(node_core PUBLIC fmt::fmt PRIVATE nlohmann_json::nlohmann_json)
 
 add_subdirectory(runtime)

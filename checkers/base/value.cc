@@ -2,50 +2,10 @@
 
 #include <algorithm>
 #include <cassert>
-#include <charconv>
-#include <cmath>
 #include <memory>
 #include <stdexcept>
 
-#include "checkers/base/utf8.h"
-
 namespace checkers {
-namespace {
-
-constexpr char kHex[] = "0123456789abcdef";
-
-void append_escaped_byte(std::string& out, unsigned char c) {
-  out += "\\u00";
-  out += kHex[c >> 4];
-  out += kHex[c & 15];
-}
-
-bool is_plain(unsigned char c) { return c >= 0x20 && c < 0x7F && c != '"' && c != '\\'; }
-
-void append_double(std::string& out, double d) {
-  if (!std::isfinite(d)) {  // JSON cannot express infinity or NaN
-    out += "null";
-    return;
-  }
-  char buffer[32];
-  const auto end = std::to_chars(buffer, buffer + sizeof buffer, d).ptr;
-  const std::string_view digits(buffer, static_cast<size_t>(end - buffer));
-  out += digits;
-  // Add ".0", so that the number is still a double when it is read back.
-  if (digits.find_first_of(".e") == std::string_view::npos) out += ".0";
-}
-
-// Writes a non-integer number. EDN numbers such as 1.5M keep their original digits.
-void append_real(std::string& out, const Value& value) {
-  if (value.notation() == nullptr) return append_double(out, value.number());
-  std::string_view digits = value.notation()->text;
-  if (digits.find('/') != std::string_view::npos || !std::isfinite(value.number()))
-    return append_json_string(out, digits);
-  if (digits.back() == 'N' || digits.back() == 'M') digits.remove_suffix(1);
-  out += digits;
-}
-
-}  // namespace
 
 List::Elements* List::room_for(size_t capacity) {
   if (capacity > max_size()) throw std::length_error("a list of values is too long");
@@ -260,95 +220,6 @@ Value& Value::set(std::string_view field, Value value) {
     if (same_name(entry.first, field)) return entry.second = std::move(value);
   }
   return entries.emplace_back(std::string(field), std::move(value)).second;
-}
-
-void append_json_string(std::string& out, std::string_view text) {
-  out += '"';
-  size_t i = 0;
-  while (i < text.size()) {
-    size_t end = i;
-    while (end < text.size() && is_plain(static_cast<unsigned char>(text[end]))) ++end;
-    out.append(text, i, end - i);
-    i = end;
-    if (i == text.size()) break;
-    const auto c = static_cast<unsigned char>(text[i]);
-    if (c >= 0x80) {
-      const size_t length = utf8_sequence(text.substr(i));
-      if (length > 0) {
-        out.append(text, i, length);
-      } else {
-        append_escaped_byte(out, c);  // a byte 0xNN that is not valid UTF-8 becomes U+00NN
-      }
-      i += length > 0 ? length : 1;
-      continue;
-    }
-    switch (c) {
-      case '"':
-        out += "\\\"";
-        break;
-      case '\\':
-        out += "\\\\";
-        break;
-      case '\n':
-        out += "\\n";
-        break;
-      case '\r':
-        out += "\\r";
-        break;
-      case '\t':
-        out += "\\t";
-        break;
-      default:
-        append_escaped_byte(out, c);
-    }
-    ++i;
-  }
-  out += '"';
-}
-
-void append_json_integer(std::string& out, int64_t integer) {
-  char buffer[24];
-  out.append(buffer, std::to_chars(buffer, buffer + sizeof buffer, integer).ptr);
-}
-
-void append_json(std::string& out, const Value& value) {
-  if (value.is_null()) {
-    out += "null";
-  } else if (value.is_string()) {
-    append_json_string(out, value.string());
-  } else if (value.is_int()) {
-    append_json_integer(out, value.integer());
-  } else if (value.is_bool()) {
-    out += value.boolean() ? "true" : "false";
-  } else if (value.is_double()) {
-    append_real(out, value);
-  } else if (value.is_list()) {
-    out += '[';
-    bool first = true;
-    for (const Value& element : value.list()) {
-      if (!first) out += ',';
-      first = false;
-      append_json(out, element);
-    }
-    out += ']';
-  } else {
-    out += '{';
-    bool first = true;
-    for (const auto& entry : value.map()) {
-      if (!first) out += ',';
-      first = false;
-      append_json_string(out, entry.first);
-      out += ':';
-      append_json(out, entry.second);
-    }
-    out += '}';
-  }
-}
-
-std::string to_json(const Value& value) {
-  std::string out;
-  append_json(out, value);
-  return out;
 }
 
 }  // namespace checkers

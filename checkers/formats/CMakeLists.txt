@@ -2,6 +2,7 @@
 # else.
 add_library(history_formats STATIC
   ../base/history.cc
+  ../base/json_writer.cc
   ../base/packed_history.cc
   ../base/spelling.cc
   ../base/utf8.cc

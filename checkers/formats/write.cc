@@ -2,6 +2,7 @@
 // speed, the writers therefore append straight to one string, without building a tree of values first.
 #include <limits>
 
+#include "checkers/base/json_writer.h"
 #include "checkers/formats/events/jepsen_operation.h"
 #include "checkers/formats/json/json_records.h"
 #include "checkers/formats/syntax/edn.h"
@@ -29,51 +30,48 @@ Value list_of(const std::vector<std::string>& strings) {
   return Value(std::move(list));
 }
 
-void append_name(std::string& out, std::string_view name) {
-  out += ",\"";
-  out += name;
-  out += "\":";
-}
-
-void append_field(std::string& out, std::string_view name, std::string_view text) {
-  append_name(out, name);
-  append_json_string(out, text);
-}
-
-void append_field(std::string& out, std::string_view name, int64_t integer) {
-  append_name(out, name);
-  append_json_integer(out, integer);
-}
-
-std::string begin_line(std::string_view type, Nanos time) {
-  std::string out = "{\"type\":\"";
-  out += type;
-  out += '"';
-  append_field(out, "time", time.count());
-  return out;
-}
-
-void append_records(std::string& out, std::string_view name, const std::vector<Record>& records, bool hints) {
-  append_name(out, name);
-  out += '[';
-  bool first = true;
-  for (const Record& record : records) {
-    out += first ? "{\"key\":" : ",{\"key\":";
-    first = false;
-    append_json_string(out, record.key);
-    out += ",\"versions\":[";
-    bool first_version = true;
-    for (const Value& version : record.versions) {
-      if (!first_version) out += ',';
-      first_version = false;
-      append_json(out, version);
-    }
-    out += ']';
-    append_field(out, "context", std::string_view(record.context));
-    if (hints) append_field(out, "home", std::string_view(record.home));
-    out += '}';
+// One line of history.jsonl.
+class JsonLine {
+ public:
+  explicit JsonLine(std::string_view type) {
+    out_.reserve(256);
+    json_.StartObject();
+    text("type", type);
   }
-  out += ']';
+  JsonLine(std::string_view type, Nanos time) : JsonLine(type) { field("time", time.count()); }
+
+  JsonLine& text(std::string_view name, std::string_view text) {
+    json_.string(name);
+    json_.string(text);
+    return *this;
+  }
+  JsonLine& field(std::string_view name, const Value& value) {
+    json_.string(name);
+    json_.value(value);
+    return *this;
+  }
+  JsonLine& fields(const Value& map) {
+    for (const auto& [name, value] : map.map()) field(name, value);
+    return *this;
+  }
+  std::string end() {
+    json_.EndObject();
+    return std::move(out_ += '\n');
+  }
+
+ private:
+  std::string out_;
+  JsonWriter json_{out_};
+};
+
+Value list_of(const std::vector<Record>& records, bool hints) {
+  List list;
+  for (const Record& record : records) {
+    Map fields{{"key", record.key}, {"versions", record.versions.list()}, {"context", record.context}};
+    if (hints) fields.emplace_back("home", record.home);
+    list.push_back(std::move(fields));
+  }
+  return list;
 }
 
 Value declaration_of(const Guarantees& guarantees) {
@@ -138,108 +136,55 @@ Value to_value(const TestInfo& test) {
   return out;
 }
 
-std::string to_line(const TestInfo& test) {
-  std::string out = "{\"type\":\"test\"";
-  const Value fields = to_value(test);
-  for (const auto& entry : fields.map()) {
-    append_name(out, entry.first);
-    append_json(out, entry.second);
-  }
-  out += "}\n";
-  return out;
-}
+std::string to_line(const TestInfo& test) { return JsonLine("test").fields(to_value(test)).end(); }
 
 std::string to_line(const Event& event) {
   if (is_supplied(event)) return "";
-  std::string out;
-  out.reserve(256);
-  out += "{\"type\":\"";
-  out += to_string(event.type);
-  out += '"';
-  append_field(out, "index", event.index);
-  append_field(out, "time", event.time.count());
+  JsonLine line(to_string(event.type));
+  line.field("index", event.index).field("time", event.time.count());
   if (event.process == kNemesisProcess) {
-    out += ",\"process\":\"nemesis\"";
+    line.text("process", "nemesis").text("f", event.f);
   } else {
-    append_field(out, "process", event.process);
+    line.field("process", event.process).text("f", event.f).text("key", event.key);
   }
-  append_field(out, "f", std::string_view(event.f));
-  if (event.process != kNemesisProcess) append_field(out, "key", std::string_view(event.key));
-  append_name(out, "value");
-  append_json(out, event.value);
-  for (const auto& entry : event.fields.map()) {
-    out += ',';
-    append_json_string(out, entry.first);
-    out += ':';
-    append_json(out, entry.second);
-  }
-  out += "}\n";
-  return out;
+  return line.field("value", event.value).fields(event.fields).end();
 }
 
-std::string to_line(const Phase& phase) {
-  std::string out = begin_line("phase", phase.time);
-  append_field(out, "name", std::string_view(phase.name));
-  out += "}\n";
-  return out;
-}
+std::string to_line(const Phase& phase) { return JsonLine("phase", phase.time).text("name", phase.name).end(); }
 
 std::string to_line(const Poll& poll) {
-  std::string out = begin_line("poll", poll.time);
-  append_field(out, "differing", poll.differing);
-  append_name(out, "keys");
-  append_json(out, list_of(poll.keys));
-  out += "}\n";
-  return out;
+  return JsonLine("poll", poll.time).field("differing", poll.differing).field("keys", list_of(poll.keys)).end();
 }
 
 std::string to_line(const Dump& dump) {
-  std::string out = begin_line("dump", dump.time);
-  append_field(out, "node", std::string_view(dump.node));
-  append_field(out, "stage", std::string_view(dump.stage));
-  if (!dump.error.empty()) {
-    append_field(out, "error", std::string_view(dump.error));
-  } else {
-    append_records(out, "records", dump.records, false);
-    append_records(out, "hints", dump.hints, true);
-    if (dump.unsynced > 0) append_field(out, "unsynced", dump.unsynced);
-    if (dump.strays > 0) append_field(out, "strays", dump.strays);
-    if (!dump.behind.empty()) {
-      append_name(out, "behind");
-      append_json(out, List(dump.behind.begin(), dump.behind.end()));
-    }
-  }
-  out += "}\n";
-  return out;
+  JsonLine line("dump", dump.time);
+  line.text("node", dump.node).text("stage", dump.stage);
+  if (!dump.error.empty()) return line.text("error", dump.error).end();
+  line.field("records", list_of(dump.records, false)).field("hints", list_of(dump.hints, true));
+  if (dump.unsynced > 0) line.field("unsynced", dump.unsynced);
+  if (dump.strays > 0) line.field("strays", dump.strays);
+  if (!dump.behind.empty()) line.field("behind", List(dump.behind.begin(), dump.behind.end()));
+  return line.end();
 }
 
 std::string to_line(const NodeExit& exit) {
-  std::string out = begin_line("node-exit", exit.time);
-  append_field(out, "node", std::string_view(exit.node));
-  append_field(out, "code", static_cast<int64_t>(exit.code));
-  append_field(out, "signal", static_cast<int64_t>(exit.signal));
-  append_name(out, "expected");
-  out += exit.expected ? "true" : "false";
-  append_field(out, "report", std::string_view(exit.report));
-  if (!exit.message.empty()) append_field(out, "message", std::string_view(exit.message));
-  if (!exit.error.empty()) append_field(out, "error", std::string_view(exit.error));
-  if (exit.runtime_error) out += R"(,"runtime_error":true)";
-  out += "}\n";
-  return out;
+  JsonLine line("node-exit", exit.time);
+  line.text("node", exit.node).field("code", exit.code).field("signal", exit.signal);
+  line.field("expected", exit.expected).text("report", exit.report);
+  if (!exit.message.empty()) line.text("message", exit.message);
+  if (!exit.error.empty()) line.text("error", exit.error);
+  if (exit.runtime_error) line.field("runtime_error", true);
+  return line.end();
 }
 
 std::string lateness_line(Nanos time, Nanos lateness, const std::string& withheld, const std::vector<Stall>& stalls) {
-  std::string out = begin_line("harness", time);
-  append_field(out, "lateness_ns", lateness.count());
-  if (!withheld.empty()) append_field(out, "withheld", withheld);
-  if (!stalls.empty()) {
-    List pairs;
-    for (const Stall& stall : stalls) pairs.emplace_back(List{stall.due.count(), stall.lateness.count()});
-    append_name(out, "stalls");
-    out += to_json(pairs);
-  }
-  out += "}\n";
-  return out;
+  JsonLine line("harness", time);
+  line.field("lateness_ns", lateness.count());
+  if (!withheld.empty()) line.text("withheld", withheld);
+  List pairs;
+  for (const Stall& stall : stalls) pairs.emplace_back(List{stall.due.count(), stall.lateness.count()});
+  if (!pairs.empty()) line.field("stalls", pairs);
+  return line.end();
 }
 
 std::string to_edn(const Event& event, const std::map<std::string, Value>& keys) {

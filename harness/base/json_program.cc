@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 namespace harness {
@@ -12,16 +13,9 @@ namespace {
 
 constexpr int kDeepestAnswer = 1000;  // the deepest nesting allowed, because copying and printing JSON are recursive
 
-bool is_nested_too_deep(const std::string& text) {
-  int depth = 0;
-  bool in_string = false;
-  for (size_t i = 0; i < text.size() && depth <= kDeepestAnswer; ++i) {
-    const char c = text[i];
-    if (c == '\\') ++i;
-    if (c == '"') in_string = !in_string;
-    if (!in_string) depth += (c == '[' || c == '{') - (c == ']' || c == '}');
-  }
-  return depth > kDeepestAnswer;
+bool is_deeper_than(const json& value, int levels) {
+  const auto is_too_deep = [levels](const json& part) { return is_deeper_than(part, levels - 1); };
+  return value.is_structured() && (levels == 0 || std::any_of(value.begin(), value.end(), is_too_deep));
 }
 
 }  // namespace
@@ -38,10 +32,11 @@ tl::expected<json, std::string> ask_json(LineProgram& program, const std::string
     return tl::unexpected(
         fmt::format("{} answered \"{}\" to {}: {}", program.name(), abbreviated(*text), abbreviated(request), why));
   };
-  if (is_nested_too_deep(*text))
-    return refused(fmt::format("the JSON is nested more than {} levels deep", kDeepestAnswer));
   try {
-    if (json answer = json::parse(*text); answer.is_object()) return answer;
+    json answer = json::parse(*text);  // parsing and destruction are not recursive
+    if (is_deeper_than(answer, kDeepestAnswer))
+      return refused(fmt::format("the JSON is nested more than {} levels deep", kDeepestAnswer));
+    if (answer.is_object()) return answer;
   } catch (const json::exception& error) {
     // An answer may look correct, and hold half of a surrogate pair.
     const std::string what = error.what();  // "[json.exception.NAME] reason"

@@ -1,39 +1,46 @@
 #include "node/commands/dump.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
+
+#include <nlohmann/json.hpp>
 
 namespace node {
 
 namespace {
 
-// Keys and values are binary, so each byte is escaped separately. A JSON library would insist on UTF-8.
-std::string json_string(std::string_view bytes) {
-  std::string text = "\"";
+using DumpJson = nlohmann::ordered_json;
+
+// Keys and values are binary, and JSON has only text. So each byte becomes the character with the same number.
+std::string as_characters(std::string_view bytes) {
+  std::string text;
   for (const char c : bytes) {
-    if (c == '"' || c == '\\') text += '\\';
-    if (c >= 0x20 && c <= 0x7e) {
-      text += c;
-    } else {
-      text += fmt::format("\\u{:04x}", static_cast<unsigned char>(c));
-    }
+    const auto byte = static_cast<unsigned char>(c);
+    if (byte >= 0x80) text += static_cast<char>(0xC0 | byte >> 6);
+    text += static_cast<char>(byte & (byte >= 0x80 ? 0xBF : 0x7F));
   }
-  return text + '"';
+  return text;
 }
 
-std::string fields_of(const PlainValue& plain) { return R"("value":)" + json_string(plain.bytes); }
-
-std::string fields_of(const CartLine& line) {
-  if (line.of_set()) return R"("member":)" + json_string(line.item);
-  return fmt::format(R"("item":{},"quantity":{})", json_string(line.item), line.quantity);
+// An ordered object copies all its values whenever it grows.
+DumpJson roomy_object() {
+  DumpJson json = DumpJson::object();
+  json.get_ref<DumpJson::object_t&>().reserve(4);
+  return json;
 }
 
-std::string fields_of(const WholeCart& cart) {
-  std::vector<std::string> entries;
+void add_fields(DumpJson& json, const PlainValue& plain) { json["value"] = as_characters(plain.bytes); }
+
+void add_fields(DumpJson& json, const CartLine& line) {
+  json[line.of_set() ? "member" : "item"] = as_characters(line.item);
+  if (!line.of_set()) json["quantity"] = line.quantity;
+}
+
+void add_fields(DumpJson& json, const WholeCart& cart) {
+  DumpJson& entries = json["entries"] = DumpJson::array();
   for (const CartEntry& entry : cart.entries) {
-    entries.push_back(fmt::format(R"({{"tag":{},{}}})", json_string(entry.tag.to_string()), fields_of(entry.line)));
+    entries.emplace_back(roomy_object())["tag"] = as_characters(entry.tag.to_string());
+    add_fields(entries.back(), entry.line);
   }
-  return fmt::format(R"("entries":[{}])", fmt::join(entries, ","));
 }
 
 // Appends a table's records to the page. Returns false if the page filled up before the table's end.
@@ -55,29 +62,33 @@ bool page_table(const RecordTable& table, const std::string& from, size_t limit,
 void add_unsettled(const Replica& replica, DumpPage& page) {
   size_t strays = 0;
   for (const Slot slot : replica.misplaced_slots()) strays += replica.records.tree().count({slot, 0, 0});
-  std::vector<std::string> fields;
-  if (replica.journal.unsynced() > 0) fields.push_back(fmt::format(R"("unsynced":{})", replica.journal.unsynced()));
-  if (strays > 0) fields.push_back(fmt::format(R"("strays":{})", strays));
-  if (!fields.empty()) page.lines.push_back(fmt::format("{{{}}}", fmt::join(fields, ",")));
+  DumpJson json;
+  if (replica.journal.unsynced() > 0) json["unsynced"] = replica.journal.unsynced();
+  if (strays > 0) json["strays"] = strays;
+  if (!json.empty()) page.lines.push_back(json.dump());
 }
 
 }  // namespace
 
 std::string record_json(const std::string& key, const Record& record, const std::string& home) {
-  std::vector<std::string> versions;
-  const auto add = [&](const std::string& id, const std::string& fields) {
-    versions.push_back(fmt::format(R"({{"id":{},{}}})", json_string(id), fields));
+  DumpJson json = roomy_object();
+  json["key"] = as_characters(key);
+  DumpJson& versions = json["versions"] = DumpJson::array();
+  const auto add = [&versions](const std::string& id) -> DumpJson& {
+    versions.emplace_back(roomy_object())["id"] = as_characters(id);
+    return versions.back();
   };
   for (const auto& [dot, content] : record.siblings) {
-    add(dot.to_string(), std::visit([](const auto& each) { return fields_of(each); }, content));
+    DumpJson& version = add(dot.to_string());
+    std::visit([&version](const auto& each) { add_fields(version, each); }, content);
   }
-  for (const Tally& tally : record.tallies) {
-    add(tally.actor.to_string(), fmt::format(R"("seq":{},"plus":{},"minus":{})", tally.n, tally.plus, tally.minus));
-  }
+  for (const Tally& tally : record.tallies)
+    add(tally.actor.to_string()).update({{"seq", tally.n}, {"plus", tally.plus}, {"minus", tally.minus}});
   const auto& [tag, value, claims] = record.linear;
-  if (value) add(fmt::format("{}@{}", tag.counter, tag.actor.to_string()), R"("value":)" + json_string(*value));
-  return fmt::format(R"({{"key":{},"versions":[{}],"context":"{}"{}}})", json_string(key), fmt::join(versions, ","),
-                     record.context.token(), home.empty() ? "" : R"(,"home":)" + json_string(home));
+  if (value) add(fmt::format("{}@{}", tag.counter, tag.actor.to_string()))["value"] = as_characters(*value);
+  json["context"] = record.context.token();
+  if (!home.empty()) json["home"] = as_characters(home);
+  return json.dump(-1, ' ', /*ensure_ascii=*/true);
 }
 
 bool dump_page(const Replica& replica, const std::string& cursor, size_t limit, DumpPage& page) {

@@ -3,20 +3,193 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 #include <charconv>
 #include <cmath>
 #include <cstdlib>
+#include <span>
+#include <utility>
+#include <vector>
 
+#include "checkers/base/json_writer.h"
 #include "checkers/base/utf8.h"
 #include "checkers/formats/syntax/characters.h"
 
 namespace checkers {
 namespace {
 
-constexpr size_t kFewElements = 3;  // the room reserved for a new list: enough for one step of a transaction
-constexpr size_t kFewEntries = 4;   // most maps have at most this many entries
-// The limit on nesting. No real record is this deep; the limit keeps a hostile file from exhausting the stack.
-constexpr int kMaxDepth = 64;
+// A stream for RapidJSON's parsing in situ that leaves the text as it is. Only a string with escapes is copied.
+struct JsonInput {
+  using Ch = char;
+
+  char Peek() const { return next < end ? *next : '\0'; }
+  char Take() { return next < end ? *next++ : '\0'; }
+  size_t Tell() const { return static_cast<size_t>(next - begin); }
+
+  char* PutBegin() { return const_cast<char*>(put = first = next); }
+  void Put(char c) {
+    if (++put != next) [[unlikely]]
+      copy(*decoded, {first, put - 1}, c);
+  }
+  [[gnu::noinline]] static void copy(std::string& out, std::string_view before, char c) {
+    if (out.empty()) out = before;
+    out += c;
+  }
+  size_t PutEnd(char*) const { return static_cast<size_t>(put - first); }
+
+  const char *begin, *next, *end;
+  std::string* decoded;
+  const char* first = nullptr;  // the start of the current string
+  const char* put = nullptr;    // falls behind `next` at the first escape, which is longer than what it stands for
+};
+
+}  // namespace
+}  // namespace checkers
+
+template <>
+struct rapidjson::StreamTraits<checkers::JsonInput> {
+  enum { copyOptimization = 1 };  // keeps the stream in registers while a string or a number is read
+};
+
+namespace checkers {
+namespace {
+
+// Reads an integer of up to 18 digits at `next`, and moves `next` behind it. Returns false for anything else.
+inline bool short_integer(const char*& next, const char* end, int64_t& out) {
+  const bool negative = next < end && *next == '-';
+  const char *const digits = next + negative, *p = digits;
+  uint64_t value = 0;
+  while (p < end && is_digit(*p)) value = value * 10 + static_cast<uint64_t>(*p++ - '0');
+  if (p < end && (*p == '.' || *p == 'e' || *p == 'E')) return false;
+  if (p == digits || p - digits > 18 || (*digits == '0' && p != digits + 1)) return false;
+  out = negative ? -static_cast<int64_t>(value) : static_cast<int64_t>(value);
+  next = p;
+  return true;
+}
+
+// Builds a Value from RapidJSON's events.
+class JsonBuilder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, JsonBuilder> {
+ public:
+  JsonBuilder(JsonInput& in, Value& out, Repeats* repeats, bool is_data)
+      : in_(in), out_(out), repeats_(repeats), is_data_(is_data) {}
+
+  bool Null() { return add(Value()); }
+  bool Bool(bool b) { return add(b); }
+  bool String(const char* chars, size_t length, bool /*copy*/) {
+    const auto text = text_of(chars, length);
+    return text && add(repeats_ != nullptr ? repeats_->text(*text) : Value(*text));
+  }
+  bool Key(const char* chars, size_t length, bool /*copy*/) {
+    const auto text = text_of(chars, length);
+    if (text) names_.emplace_back(*text);
+    return text.has_value();
+  }
+  bool RawNumber(const char* chars, size_t length, bool /*copy*/) {
+    int64_t integer = 0;
+    return short_integer(chars, chars + length, integer) ? add(integer) : add_number({chars, length});
+  }
+
+  bool StartArray() { return open(); }
+  bool EndArray(size_t count) {
+    if (repeated_ != nullptr) return add(*std::exchange(repeated_, nullptr));
+    List list;
+    // A later, longer read of the same list can share the elements only if there is room behind them.
+    list.reserve(count <= 3 ? count : std::bit_ceil(count + 1) - 1);
+    for (Value& element : std::span(values_).last(count)) list.push_back(std::move(element));
+    if (repeats_ != nullptr) repeats_->share(list);
+    return close(std::move(list), count);
+  }
+
+  bool StartObject() { return open(); }
+  bool EndObject(size_t count) {
+    if (repeated_ != nullptr) return add(*std::exchange(repeated_, nullptr));
+    Map map;
+    map.reserve(count);
+    for (size_t back = count; back > 0; --back)
+      map.emplace_back(std::move(names_[names_.size() - back]), std::move(values_[values_.size() - back]));
+    names_.resize(names_.size() - count);
+    if (const std::string_view twice = name_twice(map); twice.data() != nullptr)
+      return refuse(starts_[depth_ - 1], fmt::format("field \"{}\" appears twice", twice));
+    return close(std::move(map), count);
+  }
+
+  const char* refused = nullptr;  // where the text has something that is JSON, but that a Value cannot hold
+  std::string reason;
+
+ private:
+  // The limit on nesting. No real record is this deep; the limit keeps a hostile file from exhausting the stack.
+  static constexpr int kMaxDepth = 64;
+
+  bool refuse(const char* at, std::string why) {
+    refused = at;
+    reason = std::move(why);
+    return false;
+  }
+  template <typename T>
+  bool add(T&& value) {
+    if (depth_ == 0) {
+      out_ = Value(std::forward<T>(value));
+    } else {
+      values_.emplace_back(std::forward<T>(value));
+    }
+    return true;
+  }
+  bool add_number(std::string_view number) {
+    if (is_data_ && number == "NaN") return Null();
+    if (number.find_first_of("NI") != std::string_view::npos)
+      return refuse(number.data(), fmt::format("expected a value, found {}", number));
+    const bool is_integer = number.find_first_of(".eE") == std::string_view::npos;
+    if (int64_t integer = 0; is_integer && std::from_chars(number.begin(), number.end(), integer).ec == std::errc())
+      return add(integer);
+    const double real = nearest_double(number);
+    if (std::isinf(real)) return refuse(number.data(), "the number is out of range");
+    if (is_integer) return add(Notation{Notation::Kind::kNumber, std::string(number) + "N", Value(real), {}});
+    const bool is_whole = is_data_ && std::abs(real) < 0x1p53 && std::floor(real) == real;
+    return is_whole ? add(static_cast<int64_t>(real)) : add(real);
+  }
+  std::optional<std::string_view> text_of(const char* chars, size_t length) {
+    if (in_.decoded->empty()) return std::string_view(chars, length);
+    text_ = std::exchange(*in_.decoded, {});
+    if (find_no_utf8(text_) == std::string::npos) return std::string_view(text_.data(), length);
+    refuse(chars, "half a surrogate pair");  // RapidJSON 1.1 lets a lone \uDC00 pass
+    return std::nullopt;
+  }
+
+  // Most reads in a history return the same result as an earlier read. The parser skips such a list or map, up to its
+  // closing bracket.
+  bool open() {
+    const char* const start = in_.next - 1;
+    Repeats::Written* const place = repeats_ != nullptr ? repeats_->place_of({start, in_.end}) : nullptr;
+    if (place != nullptr && place->begins({start, in_.end}, depth_)) {
+      repeated_ = &place->value;
+      in_.next = start + place->text.size() - 1;
+      return true;
+    }
+    if (depth_ == kMaxDepth) return refuse(start, fmt::format("values are nested deeper than {}", kMaxDepth));
+    values_.reserve(kMaxDepth);
+    places_[depth_] = place;
+    starts_[depth_++] = start;
+    return true;
+  }
+  bool close(Value&& value, size_t count) {
+    values_.resize(values_.size() - count);
+    if (auto* place = places_[--depth_]) repeats_->keep(*place, {starts_[depth_], in_.next}, value, depth_);
+    return add(std::move(value));
+  }
+
+  JsonInput& in_;
+  Value& out_;
+  Repeats* const repeats_;
+  const bool is_data_;
+  const Value* repeated_ = nullptr;
+  std::string text_;
+  // The lists and maps that are open: their values and names so far, where each begins, and its slot in the cache.
+  std::vector<Value> values_;
+  std::vector<std::string> names_;
+  const char* starts_[kMaxDepth];
+  Repeats::Written* places_[kMaxDepth];
+  int depth_ = 0;
+};
 
 }  // namespace
 
@@ -64,252 +237,81 @@ bool JsonReader::end() {
   return next_ == end_ || expected("the end of the line");
 }
 
-bool JsonReader::read(Value& out) { return read(out, 0); }
+bool JsonReader::parse(Value& out, bool is_data) {
+  // Numbers arrive as their digits, so that none is rounded.
+  constexpr unsigned kFlags = rapidjson::kParseInsituFlag | rapidjson::kParseStopWhenDoneFlag |
+                              rapidjson::kParseValidateEncodingFlag | rapidjson::kParseNumbersAsStringsFlag |
+                              rapidjson::kParseNanAndInfFlag;
+  std::string decoded;
+  JsonInput in{begin_, next_, end_, &decoded};
+  JsonBuilder builder(in, out, repeats_, is_data);
+  const rapidjson::ParseResult result = rapidjson::Reader().Parse<kFlags>(in, builder);
+  next_ = builder.refused != nullptr ? builder.refused : in.next;
+  if (!result.IsError()) return true;
+  return builder.refused != nullptr ? fail(std::move(builder.reason)) : explain(result.Code(), result.Offset());
+}
 
-bool JsonReader::read(Value& out, int depth) {
-  switch (peek()) {
-    case '"': {
-      std::string_view text;
-      if (!string(text)) return false;
-      out = repeats_ != nullptr ? repeats_->text(text) : Value(text);
-      return true;
-    }
-    case '{':
-    case '[':
-      return list_or_map(out, depth);
-    case 'n':
-      return word("null", Value(), out);
-    case 'N':
-      return in_data_ ? word("NaN", Value(), out) : number(out);
-    case 't':
-      return word("true", Value(true), out);
-    case 'f':
-      return word("false", Value(false), out);
+bool JsonReader::explain(int code, size_t offset) {
+  switch (code) {
+    case rapidjson::kParseErrorObjectMissColon:
+      return expected(':');
+    case rapidjson::kParseErrorObjectMissCommaOrCurlyBracket:
+      return expected("',' or '}'");
+    case rapidjson::kParseErrorArrayMissCommaOrSquareBracket:
+      return expected("',' or ']'");
+    case rapidjson::kParseErrorObjectMissName:
+    case rapidjson::kParseErrorStringMissQuotationMark:
+      return expected('"');
+    case rapidjson::kParseErrorStringUnicodeEscapeInvalidHex:
+      return expected("four hex digits after \\u");
+    case rapidjson::kParseErrorStringUnicodeSurrogateInvalid:
+      return fail("half a surrogate pair");
+    case rapidjson::kParseErrorStringInvalidEncoding:
+      back_to(offset);
+      if (static_cast<unsigned char>(*next_) >= ' ') return fail(found() + " is not UTF-8");
+      [[fallthrough]];  // the versions of the library differ in their code for a control character
+    case rapidjson::kParseErrorStringEscapeInvalid:
+      return expected("a printable character or a valid escape");
+    case rapidjson::kParseErrorNumberTooBig:
+      back_to(offset);
+      return fail("the number is out of range");
+    case rapidjson::kParseErrorNumberMissFraction:
+    case rapidjson::kParseErrorNumberMissExponent:
+      return expected("a digit");
     default:
-      return number(out);
+      return expected("a value");
   }
 }
 
-bool JsonReader::word(std::string_view word, Value value, Value& out) {
-  for (const char c : word) {
-    if (next_ == end_ || *next_ != c) return expected(word);
-    ++next_;
+bool JsonReader::read(Value& out, bool is_data) {
+  if (std::string_view text; plain_string(text)) {
+    out = repeats_ != nullptr ? repeats_->text(text) : Value(text);
+  } else if (int64_t integer = 0; short_integer(next_, end_, integer)) {
+    out = integer;
+  } else {
+    return parse(out, is_data);
   }
-  out = std::move(value);
   return true;
 }
 
-// Reads a list or a map, reusing the cached value if the same text was parsed before. This pays off because most reads
-// in a history return the same result as an earlier read.
-bool JsonReader::list_or_map(Value& out, int depth) {
-  const char* const start = next_;
-  const std::string_view rest(start, static_cast<size_t>(end_ - start));
-  Repeats::Written* const place = repeats_ != nullptr ? repeats_->place_of(rest) : nullptr;
-  if (place != nullptr && place->begins(rest, depth)) {
-    out = place->value;
-    next_ += place->text.size();
-    return true;
-  }
-  if (!(*start == '{' ? map(out, depth) : list(out, depth))) return false;
-  if (place != nullptr) repeats_->keep(*place, rest.substr(0, static_cast<size_t>(next_ - start)), out, depth);
-  return true;
-}
-
-bool JsonReader::list(Value& out, int depth) {
-  if (depth == kMaxDepth) return fail(fmt::format("values are nested deeper than {}", kMaxDepth));
-  ++next_;
-  List elements;
-  if (!skip(']')) {
-    elements.reserve(kFewElements);
-    do {
-      Value element;
-      if (!read(element, depth + 1)) return false;
-      elements.push_back(std::move(element));
-    } while (skip(','));
-    if (!skip(']')) return expected("',' or ']'");
-    if (repeats_ != nullptr) repeats_->share(elements);
-  }
-  out = Value(std::move(elements));
-  return true;
-}
-
-bool JsonReader::map(Value& out, int depth) {
-  if (depth == kMaxDepth) return fail(fmt::format("values are nested deeper than {}", kMaxDepth));
-  const char* const start = next_++;
-  Map entries;
-  if (!skip('}')) {
-    do {
-      std::string_view name;
-      if (!string(name)) return false;
-      if (entries.empty()) entries.reserve(kFewEntries);
-      entries.emplace_back(std::string(name), Value());
-      if (!expect(':') || !read(entries.back().second, depth + 1)) return false;
-    } while (skip(','));
-    if (!skip('}')) return expected("',' or '}'");
-  }
-  if (const std::string_view twice = name_twice(entries); twice.data() != nullptr) {
-    next_ = start;
-    return fail(fmt::format("field \"{}\" appears twice", twice));
-  }
-  if (entries.size() > kFewEntries) entries.shrink_to_fit();
-  out = Value(std::move(entries));
-  return true;
-}
-
-// The fast path for integers of up to 18 digits. Returns false and consumes nothing if something else is next.
-inline bool JsonReader::short_integer(int64_t& out) {
-  const char* p = next_;
-  const bool negative = p < end_ && *p == '-';
-  if (negative) ++p;
-  const char* const digits = p;
-  uint64_t value = 0;
-  while (p < end_ && is_digit(*p)) value = value * 10 + static_cast<uint64_t>(*p++ - '0');
-  if (p < end_ && (*p == '.' || *p == 'e' || *p == 'E')) return false;
-  if (p == digits || p - digits > 18 || (*digits == '0' && p != digits + 1)) return false;
-  out = negative ? -static_cast<int64_t>(value) : static_cast<int64_t>(value);
-  next_ = p;
+bool JsonReader::any_string(std::string_view& out) {
+  Value text;
+  if (peek() != '"') return expected('"');
+  if (!parse(text, false)) return false;
+  out = decoded_ = text.string();
   return true;
 }
 
 bool JsonReader::integer(int64_t& out) {
-  peek();
-  if (short_integer(out)) return true;
+  const bool is_number = peek() == '-' || is_digit(peek());
+  if (short_integer(next_, end_, out)) return true;
   const char* const start = next_;
-  Value number;
-  if (!this->number(number)) return false;
-  if (number.is_int()) {
+  if (Value number; is_number && parse(number, false) && number.is_int()) {
     out = number.integer();
     return true;
   }
   next_ = start;
   return fail("expected an integer");
-}
-
-bool JsonReader::number(Value& out) {
-  int64_t integer = 0;
-  if (short_integer(integer)) {
-    out = integer;
-    return true;
-  }
-  const char* p = next_;
-  const auto digits = [&] {
-    const char* const start = p;
-    while (p < end_ && is_digit(*p)) ++p;
-    return p != start;
-  };
-  if (p < end_ && *p == '-') ++p;
-  const char* const first = p;
-  if (!digits()) {
-    if (p == next_) return expected("a value");
-    next_ = p;
-    return expected("a digit");
-  }
-  if (*first == '0' && p > first + 1) {
-    next_ = first + 1;
-    return fail("a number may not begin with 0");
-  }
-  bool whole = true;
-  if (p < end_ && *p == '.') {
-    ++p;
-    whole = false;
-    if (!digits()) return next_ = p, expected("a digit");
-  }
-  if (p < end_ && (*p == 'e' || *p == 'E')) {
-    ++p;
-    whole = false;
-    if (p < end_ && (*p == '+' || *p == '-')) ++p;
-    if (!digits()) return next_ = p, expected("a digit");
-  }
-  const std::string_view text(next_, static_cast<size_t>(p - next_));
-  if (whole && std::from_chars(next_, p, integer).ec == std::errc()) {
-    out = Value(integer);
-    next_ = p;
-    return true;
-  }
-  const double real = nearest_double(text);
-  if (std::isinf(real)) return fail(fmt::format("number {} is out of range", text));
-  out = whole ? Value(Notation{Notation::Kind::kNumber, std::string(text) + "N", Value(real), {}}) : Value(real);
-  if (in_data_ && std::abs(real) < 0x1p53 && std::floor(real) == real) out = static_cast<int64_t>(real);
-  next_ = p;
-  return true;
-}
-
-bool JsonReader::any_string(std::string_view& out) {
-  if (peek() != '"' || next_ == end_) return expected("'\"'");
-  const char* start = ++next_;
-  next_ = end_of_plain(next_);
-  decoded_.clear();
-  for (;;) {
-    decoded_.append(start, next_);
-    if (next_ == end_) return expected("'\"'");
-    const char c = *next_;
-    if (c == '"') break;
-    if (c == '\\') {
-      ++next_;
-      if (!escape(decoded_)) return false;
-    } else if (static_cast<unsigned char>(c) < 0x20) {
-      return fail(fmt::format("a string may not hold {}: write it as \\u{:04x}", found(), static_cast<int>(c)));
-    } else {
-      const size_t length = utf8_sequence(std::string_view(next_, static_cast<size_t>(end_ - next_)));
-      if (length == 0) return no_character();
-      decoded_.append(next_, length);
-      next_ += length;
-    }
-    start = next_;
-    next_ = end_of_plain(next_);
-  }
-  ++next_;
-  out = decoded_;
-  return true;
-}
-
-bool JsonReader::no_character() {
-  const auto first = static_cast<unsigned char>(*next_);
-  const ptrdiff_t length = first >= 0xF0 ? 4 : first >= 0xE0 ? 3 : 2;
-  if (first >= 0xC2 && first < 0xF5 && end_ - next_ < length) {  // the text ends inside the character
-    next_ = end_;
-    return fail("expected the remaining bytes of a UTF-8 character, found the end of the line");
-  }
-  return fail(fmt::format("{} is not UTF-8", found()));
-}
-
-bool JsonReader::hex4(uint32_t& out) {
-  if (end_ - next_ < 4) {
-    next_ = end_;
-    return fail("expected four hex digits after \\u");
-  }
-  const auto parsed = std::from_chars(next_, next_ + 4, out, 16);
-  if (parsed.ec != std::errc() || parsed.ptr != next_ + 4) return fail("expected four hex digits after \\u");
-  next_ += 4;
-  return true;
-}
-
-bool JsonReader::escape(std::string& out) {
-  static constexpr std::string_view kNames = "\"\\/bfnrt";
-  static constexpr std::string_view kMeanings = "\"\\/\b\f\n\r\t";
-  if (next_ == end_) return expected("'\"'");
-  if (const size_t which = kNames.find(*next_); which != std::string_view::npos) {
-    out += kMeanings[which];
-    ++next_;
-    return true;
-  }
-  if (*next_ != 'u') return fail(fmt::format("unknown escape: backslash and {}", found()));
-  ++next_;
-  uint32_t code = 0;
-  if (!hex4(code)) return false;
-  if (code >= 0xD800 && code < 0xDC00) {
-    uint32_t low = 0;
-    if (next_ + 1 == end_ && *next_ == '\\') next_ = end_;
-    if (end_ - next_ < 2 || next_[0] != '\\' || next_[1] != 'u') return fail("half a surrogate pair");
-    next_ += 2;
-    if (!hex4(low)) return false;
-    if (low < 0xDC00 || low > 0xDFFF) return fail("half a surrogate pair");
-    code = 0x10000 + ((code - 0xD800) << 10) + (low - 0xDC00);
-  } else if (code >= 0xDC00 && code < 0xE000) {
-    return fail("half a surrogate pair");
-  }
-  append_utf8(out, code);
-  return true;
 }
 
 std::optional<Value> parse_json(std::string_view text) {

@@ -1,6 +1,10 @@
-// A strict (RFC 8259) JSON parser, fast enough for histories of millions of lines.
+// Reads JSON (RFC 8259) into Values. RapidJSON parses each value. The cursor around it lets callers stream a large
+// array, and look at a text that breaks off.
 //
-// Where the standard leaves a choice, the parser behaves as follows:
+// Plain strings and short integers bypass the library. They are most of a history, and it needs three times as long
+// for them.
+//
+// Where the standard leaves a choice, the reader behaves as follows:
 // - A number with a fraction or an exponent becomes a double. Overflow is an error.
 // - An integer beyond 64 bits is kept as its digits (Notation::kNumber).
 // - A name that appears twice in an object is an error.
@@ -64,19 +68,12 @@ class JsonReader {
   bool at_end() const { return next_ == end_; }
 
  private:
-  bool read(Value& out, int depth);
-  bool list_or_map(Value& out, int depth);
-  bool list(Value& out, int depth);
-  bool map(Value& out, int depth);
-  bool number(Value& out);
-  bool short_integer(int64_t& out);
+  bool read(Value& out, bool is_data);
+  bool plain_string(std::string_view& out);
   bool any_string(std::string_view& out);
-  const char* end_of_plain(const char* from) const;
+  bool parse(Value& out, bool is_data);
+  bool explain(int code, size_t offset);  // records an error of the library, and returns false
   bool expected(char c);
-  bool word(std::string_view word, Value value, Value& out);
-  bool escape(std::string& out);
-  bool hex4(uint32_t& out);
-  bool no_character();
   bool fail(std::string reason);
   std::string found() const;
 
@@ -86,40 +83,34 @@ class JsonReader {
   Repeats* const repeats_;
   std::string decoded_;  // holds the decoded form of a string that had escapes
   std::string reason_;
-  bool in_data_ = false;  // inside of read_data()
 };
 
 // Returns the value that `text` holds. Returns nothing if the text is not JSON, or has more after the value.
 std::optional<Value> parse_json(std::string_view text);
 
-inline bool JsonReader::read_data(Value& out) {
-  in_data_ = true;
-  const bool good = read(out);
-  in_data_ = false;
-  return good;
-}
-
+inline bool JsonReader::read(Value& out) { return read(out, false); }
+inline bool JsonReader::read_data(Value& out) { return read(out, true); }
+inline bool JsonReader::string(std::string_view& out) { return plain_string(out) || any_string(out); }
 inline bool JsonReader::expect(char c) { return skip(c) || expected(c); }
 
-// Returns a pointer to the first byte of a string that needs special handling: a quote, a backslash, a control
-// character or a non-ASCII byte. Eight bytes are tested at a time, with arithmetic that sets the high bit of the first
-// such byte.
-inline const char* JsonReader::end_of_plain(const char* from) const {
+// Reads a string of printable ASCII without escapes, if one is next. Eight bytes are tested at a time, with arithmetic
+// that sets the high bit of the first quote, backslash, control character or non-ASCII byte.
+inline bool JsonReader::plain_string(std::string_view& out) {
   constexpr uint64_t kEach = 0x0101010101010101;
-  for (uint64_t word = 0; std::endian::native == std::endian::little && end_ - from >= 8; from += 8) {
-    std::memcpy(&word, from, 8);
+  if (peek() != '"') return false;
+  const char* end = next_ + 1;
+  for (uint64_t word = 0; std::endian::native == std::endian::little && end_ - end >= 8; end += 8) {
+    std::memcpy(&word, end, 8);
     const uint64_t others =
         word | (word - kEach * ' ') | ((word ^ kEach * '"') - kEach) | ((word ^ kEach * '\\') - kEach);
-    if (const uint64_t high = others & kEach * 0x80; high != 0) return from + std::countr_zero(high) / 8;
+    if (const uint64_t high = others & kEach * 0x80; high != 0) {
+      end += std::countr_zero(high) / 8;
+      break;
+    }
   }
-  while (from < end_ && static_cast<signed char>(*from) >= ' ' && *from != '"' && *from != '\\') ++from;
-  return from;
-}
-
-inline bool JsonReader::string(std::string_view& out) {
-  const char* const end = peek() == '"' ? end_of_plain(next_ + 1) : end_;
-  if (end == end_ || *end != '"') return any_string(out);
-  out = std::string_view(next_ + 1, end);  // no copy is needed for a string without escapes, the usual case
+  while (end < end_ && *end != '"' && static_cast<signed char>(*end) >= ' ' && *end != '\\') ++end;
+  if (end == end_ || *end != '"') return false;
+  out = std::string_view(next_ + 1, end);
   next_ = end + 1;
   return true;
 }

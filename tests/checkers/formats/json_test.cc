@@ -36,6 +36,8 @@ TEST(Json, EveryByteCountsAtEveryPlaceOfAString) {
       std::string text = R"("n!#[]~ n!#[]~ n!#[]~")";
       text[place] = static_cast<char>(byte);
       ASSERT_EQ(reread(text).starts_with('"'), nlohmann::json::accept(text)) << byte << " at " << place;
+      text = "[" + text + "]";
+      ASSERT_EQ(reread(text).starts_with('['), nlohmann::json::accept(text)) << byte << " at " << place;
     }
   }
 }
@@ -92,15 +94,19 @@ TEST(Json, ErrorsSayWhatWasExpectedAndWhere) {
   EXPECT_EQ(reread("{\"a\" 1}"), "6: expected ':', found '1'");
   EXPECT_EQ(reread("{a:1}"), "2: expected '\"', found 'a'");
   EXPECT_EQ(reread("[1 2]"), "4: expected ',' or ']', found '2'");
-  EXPECT_EQ(reread("\"a\tb\""), "3: a string may not hold byte 0x09: write it as \\u0009");
+  EXPECT_EQ(reread("\"a\tb\""), "3: expected a printable character or a valid escape, found byte 0x09");
   EXPECT_EQ(reread("\"\xff\""), "2: byte 0xff is not UTF-8");
-  EXPECT_EQ(reread("\"\\x\""), "3: unknown escape: backslash and 'x'");
+  EXPECT_EQ(reread("\"\\x\""), "3: expected a printable character or a valid escape, found 'x'");
   EXPECT_EQ(reread("\"\\ud83e\""), "8: half a surrogate pair");
-  EXPECT_EQ(reread("01"), "2: a number may not begin with 0");
+  EXPECT_EQ(reread("\"\\udc00\"").substr(3), "half a surrogate pair");
+  EXPECT_EQ(reread("[NaN]"), "2: expected a value, found NaN");
+  EXPECT_EQ(reread("[-Infinity]"), "2: expected a value, found -Infinity");
+  EXPECT_EQ(reread("0.0000000000001e-2147483639"), "0.0");
+  EXPECT_EQ(reread("01"), "2: expected the end of the line, found '1'");
   EXPECT_EQ(reread("1."), "3: expected a digit, found the end of the line");
-  EXPECT_EQ(reread("1e999"), "1: number 1e999 is out of range");
+  EXPECT_EQ(reread("1e999"), "1: the number is out of range");
   EXPECT_EQ(reread("1e-999"), "0.0") << "the nearest double";
-  EXPECT_EQ(reread("nul"), "4: expected null, found the end of the line");
+  EXPECT_EQ(reread("nul"), "4: expected a value, found the end of the line");
   EXPECT_EQ(reread("1 1"), "3: expected the end of the line, found '1'");
   EXPECT_EQ(reread("{\"a\":1,\"b\":2,\"a\":3}"), "1: field \"a\" appears twice");
 }
