@@ -12,7 +12,12 @@ target_compile_features(dynamocs_checkers PUBLIC cxx_std_20)
 target_include_directories(dynamocs_checkers PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(dynamocs_checkers PUBLIC fmt::fmt)
 find_path(RAPIDJSON_INCLUDE_DIR rapidjson/reader.h REQUIRED)
-target_include_directories(dynamocs_checkers SYSTEM PRIVATE ${RAPIDJSON_INCLUDE_DIR})
+find_path(UTFCPP_INCLUDE_DIR utf8.h PATH_SUFFIXES utf8cpp REQUIRED)
+target_include_directories(dynamocs_checkers SYSTEM PRIVATE ${RAPIDJSON_INCLUDE_DIR} ${UTFCPP_INCLUDE_DIR})
+find_library(ICONV_LIBRARY iconv) # glibc has iconv, but conda's own header would hide it
+if(ICONV_LIBRARY)
+  target_link_libraries(dynamocs_checkers PRIVATE ${ICONV_LIBRARY})
+endif()
 
 # A project that wants only the checkers need not have these two.
 if(NOT TARGET nlohmann_json::nlohmann_json)

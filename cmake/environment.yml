@@ -25,6 +25,7 @@ dependencies:
   - rapidcheck
   - rapidjson
   - tomlplusplus
+  - utfcpp
   - xxhash
   - python # for the examples and the lab
   - unzip

@@ -8,6 +8,8 @@
 #include <optional>
 #include <sstream>
 
+#include "checkers/formats/syntax/text_input.h"
+
 namespace nemesis {
 namespace {
 
@@ -408,12 +410,10 @@ std::string to_text(const Schedule& schedule) {
   return text;
 }
 
-tl::expected<Schedule, std::string> parse_schedule(std::string_view text) {
-  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";  // some editors start a UTF-8 file with these bytes
-  if (text.substr(0, kByteOrderMark.size()) == kByteOrderMark) text.remove_prefix(kByteOrderMark.size());
-  if (text.find('\0') != std::string_view::npos) {
-    return tl::make_unexpected("the file is not UTF-8 text (it may be UTF-16): save it as UTF-8");
-  }
+tl::expected<Schedule, std::string> parse_schedule(std::string_view bytes) {
+  const auto utf8 = checkers::as_utf8(bytes);
+  if (!utf8) return tl::make_unexpected(utf8.error());
+  std::string_view text = *utf8;
   Schedule schedule;
   int number = 0;
   const auto at_line = [&number](const std::string& error) {

@@ -48,3 +48,7 @@ warm_sources(history_formats
   rows/rows.cc
   sessions.cc)
 target_link_libraries(history_formats PUBLIC fmt::fmt)
+target_include_directories(history_formats SYSTEM PRIVATE ${UTFCPP_INCLUDE_DIR})
+if(ICONV_LIBRARY)
+  target_link_libraries(history_formats PRIVATE ${ICONV_LIBRARY})
+endif()

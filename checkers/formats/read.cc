@@ -246,6 +246,8 @@ tl::expected<PackedHistory, ReadError> parse_as(const Known* known, TextInput& t
   if (known == nullptr && head.starts_with('S') && head.find('\0') != std::string_view::npos)
     return tl::unexpected(
         ReadError{1, 1, "this looks like the log of a single Cobra client: pass the folder that contains it"});
+  if (head.substr(0, 2).find('\0') != std::string_view::npos && (known == nullptr || known->read != read_dbcop))
+    return tl::unexpected(ReadError{1, 1, kHasZeroBytes});
   if (known == nullptr && !how.format.empty()) return tl::unexpected(ReadError{1, 1, "unknown format " + how.format});
   auto history = read_format(known, text, how, rows);
   if (history) {
@@ -352,11 +354,12 @@ tl::expected<PackedHistory, std::string> read_etcd_report(const std::vector<Clie
     const size_t folder = file.name.rfind("client-");
     const std::string name = file.name.substr(folder != std::string::npos ? folder : 0);
     table->begin_file(name);
-    const std::string text = as_utf8(file.bytes);
+    const auto text = as_utf8(file.bytes);
+    if (!text) return tl::unexpected(file.name + ": " + text.error());
     uint32_t client = 0;
     std::from_chars(&name[name.find('-') + 1], name.data() + name.size(), client);
-    if (const auto error = name.ends_with("watch.json") ? add_etcd_watches(*table, text, client, how)
-                                                        : add_json_rows(*table, text, rows.given, how))
+    if (const auto error = name.ends_with("watch.json") ? add_etcd_watches(*table, *text, client, how)
+                                                        : add_json_rows(*table, *text, rows.given, how))
       return tl::unexpected(clipped(to_string(*error, file.name)));
   }
   if (table->rows().empty())

@@ -263,7 +263,8 @@ class ReconcileCommand {
         return tl::unexpected(fmt::format("it is larger than {} MiB", kLargestFileMb));
     }
     if (!in.is_open() || in.bad()) return errno_error("cannot read it");
-    auto history = reconcile::load_history(checkers::as_utf8(text));
+    auto history =
+        checkers::as_utf8(text).and_then([](const std::string& json) { return reconcile::load_history(json); });
     if (!history) return history;
     if (flags_.pure && history->rules.features.live) return tl::unexpected<std::string>(kPureAndLive);
     // For safety, the reconciler command in the saved history is never run. The user must give it on the command line.

@@ -310,8 +310,9 @@ tl::expected<Source, RunError> read_source(const SourceFlags& flags, Workers& wo
     return source;
   }
   const std::filesystem::path test = file.parent_path() / "test.edn";
-  const auto lacks = checkers::restore_run(
-      source.packed, file.filename() == "history.edn" ? checkers::as_utf8(read_file(test).value_or("")) : "");
+  const auto settings = checkers::as_utf8(file.filename() == "history.edn" ? read_file(test).value_or("") : "");
+  if (!settings) return bad(test.string() + ": " + settings.error());
+  const auto lacks = checkers::restore_run(source.packed, *settings);
   if (!lacks) return bad(checkers::to_string(lacks.error(), test.string()));
   source.lacks = *lacks;
   return source;

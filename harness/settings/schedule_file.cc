@@ -6,6 +6,7 @@
 #include <sstream>
 #include <system_error>
 
+#include "checkers/formats/syntax/text_input.h"
 #include "harness/base/read_file.h"
 #include "harness/base/shell.h"
 #include "harness/settings/run_flags.h"
@@ -55,7 +56,7 @@ tl::expected<nemesis::Schedule, std::string> read_schedule(const std::filesystem
   if (!text) return tl::unexpected(text.error());
   auto schedule = nemesis::parse_schedule(*text);
   if (!schedule) return tl::unexpected(fmt::format("{}: {}", file, schedule.error()));
-  schedule->header = find_header(*text);
+  schedule->header = find_header(checkers::as_utf8(*text).value());
   if (schedule->header.empty() && schedule->faults.empty() && schedule->operations.empty()) {
     return tl::unexpected(fmt::format("{} does not contain a schedule", file));
   }

@@ -46,7 +46,7 @@ std::string text_of(const fs::path& file) {
   std::string text(kMostText, '\0');
   const ssize_t got = ::read(open_to_read(file.c_str()).get(), text.data(), text.size());
   text.resize(static_cast<size_t>(std::max<ssize_t>(got, 0)));
-  return checkers::as_utf8(text);
+  return checkers::as_utf8(text).value_or(text);  // a submitted program may be binary
 }
 
 ChildResult run_with_limits(const std::function<int()>& act, Deadline deadline) {

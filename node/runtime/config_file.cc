@@ -97,10 +97,7 @@ tl::expected<std::string, std::string> read_file(const std::string& path) {
   if (!in.is_open() || in.bad()) return Wrong(fmt::format("cannot be read: {}", std::strerror(errno)));
   std::ostringstream text;
   text << in.rdbuf();
-  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";  // some editors put it at the start of UTF-8 files
-  std::string whole = text.str();
-  if (whole.rfind(kByteOrderMark, 0) == 0) whole.erase(0, kByteOrderMark.size());
-  return whole;
+  return text.str();  // toml++ skips a byte-order mark
 }
 
 }  // namespace

@@ -147,10 +147,11 @@ TEST(Schedule, ItMayComeFromWindows) {
   EXPECT_EQ(schedule->header, "nodes=3 strict");
   ASSERT_EQ(schedule->faults.size(), 2u);
   EXPECT_EQ(schedule->faults[0].nodes, std::vector<std::string>{"n1"});
-  EXPECT_EQ(error_of(std::string("\xFF\xFE@\0"
-                                 "1\0",
-                                 6)),
-            "the file is not UTF-8 text (it may be UTF-16): save it as UTF-8");
+  std::string utf16;
+  for (const char c : std::string("@1s kill n1")) utf16 += {c, '\0'};
+  EXPECT_EQ(parse_schedule("\xFF\xFE" + utf16).value().faults.size(), 1u);
+  EXPECT_EQ(error_of(utf16),
+            "the file has zero bytes, so it is neither UTF-8 nor UTF-16 with a byte-order mark: save it as UTF-8");
 }
 
 TEST(Schedule, AnEmptyFileHasNoFaults) { EXPECT_TRUE(parse_schedule("")->faults.empty()); }

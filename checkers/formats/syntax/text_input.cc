@@ -1,10 +1,14 @@
 #include "checkers/formats/syntax/text_input.h"
 
+#include <fmt/format.h>
+#include <iconv.h>
+
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <istream>
 #include <sstream>
+#include <utility>
 
 #include "checkers/base/utf8.h"
 #include "checkers/formats/syntax/characters.h"
@@ -35,57 +39,42 @@ void TextInput::fill(size_t bytes) {
     if (in_.bad()) failure_ = std::strerror(errno != 0 ? errno : EIO);
     held_.resize(before + static_cast<size_t>(in_.gcount()));
     if (!begun_) begin();
-    if (encoding_ != Encoding::kUtf8) {
+    if (utf16_) {
       const std::string text = from_utf16(std::string_view(held_).substr(before));
       held_.replace(before, std::string::npos, text);
     }
     if (ends_lines_with_returns_) std::replace(held_.begin() + static_cast<ptrdiff_t>(before), held_.end(), '\r', '\n');
-    if (!in_) held_.resize(held_.size() - cut_character(held_));
   }
 }
 
-// Detects the encoding. UTF-16 is recognized even without a byte-order mark: a history begins with ASCII characters, so
-// in UTF-16 every other byte is 0.
 void TextInput::begin() {
   begun_ = true;
-  const auto zero = [this](size_t at) { return held_.size() >= 4 && held_[at] == '\0'; };
-  const bool little = held_.starts_with("\xFF\xFE"), big = held_.starts_with("\xFE\xFF");
-  if (little || (zero(1) && zero(3) && !zero(0) && !zero(2))) {
-    encoding_ = Encoding::kUtf16Little;
-  } else if (big || (zero(0) && zero(2) && !zero(1) && !zero(3))) {
-    encoding_ = Encoding::kUtf16Big;
+  if (held_.starts_with("\xEF\xBB\xBF")) {
+    held_.erase(0, 3);
+  } else if (held_.starts_with("\xFF\xFE") || held_.starts_with("\xFE\xFF")) {
+    const iconv_t converter = iconv_open("UTF-8", "UTF-16");  // takes the byte order from the mark
+    if (converter == reinterpret_cast<iconv_t>(-1)) return give_up("the C library cannot convert UTF-16");
+    utf16_.reset(converter, iconv_close);
   }
-  if (little || big) held_.erase(0, 2);
-  if (held_.starts_with("\xEF\xBB\xBF")) held_.erase(0, 3);
   const bool binary = held_.find(std::string(4, '\0')) != std::string::npos;
   ends_lines_with_returns_ = !binary && held_.find('\n') == std::string::npos && held_.find('\r') != std::string::npos;
 }
 
 std::string TextInput::from_utf16(std::string_view units) {
-  const std::string text = std::move(cut_) + std::string(units);
-  const size_t high = encoding_ == Encoding::kUtf16Little ? 1 : 0;
-  const auto unit = [&](size_t at) {
-    return static_cast<uint32_t>(static_cast<unsigned char>(text[at + high]) << 8 |
-                                 static_cast<unsigned char>(text[at + 1 - high]));
-  };
-  constexpr uint32_t kReplacement = 0xFFFD;  // replaces half a surrogate pair
-  std::string out;
-  out.reserve(text.size() / 2);
-  size_t at = 0;
-  while (at + 2 <= text.size()) {
-    uint32_t code = unit(at);
-    if (code >= 0xD800 && code < 0xE000) {
-      if (code < 0xDC00 && at + 4 > text.size()) break;
-      const uint32_t low = code < 0xDC00 ? unit(at + 2) : 0;
-      const bool pair = low >= 0xDC00 && low < 0xE000;
-      code = pair ? 0x10000 + ((code - 0xD800) << 10) + (low - 0xDC00) : kReplacement;
-      if (pair) at += 2;
-    }
-    append_utf8(out, code);
-    at += 2;
-  }
-  cut_ = text.substr(at);
-  return out;
+  cut_ += units;
+  std::string text(2 * cut_.size(), '\0');
+  char *from = cut_.data(), *to = text.data();
+  size_t left = cut_.size(), room = text.size();
+  if (iconv(utf16_.get(), &from, &left, &to, &room) == static_cast<size_t>(-1) && errno != EINVAL)
+    give_up("the file begins with the byte-order mark of UTF-16, but has half a surrogate pair");
+  cut_.erase(0, cut_.size() - left);
+  text.resize(text.size() - room);
+  return text;
+}
+
+void TextInput::give_up(std::string reason) {
+  failure_ = std::move(reason);
+  in_.setstate(std::ios::failbit);
 }
 
 // Returns the start of the text. Reads on past any leading whitespace, because format detection needs the first other
@@ -110,7 +99,7 @@ size_t TextInput::size() {
   if (end < here) return 0;
   const auto rest = static_cast<size_t>(end - here);
   // Nearly all characters are ASCII, so UTF-16 shrinks to about half its size in UTF-8.
-  return held_.size() + (encoding_ == Encoding::kUtf8 ? rest : rest / 2);
+  return held_.size() + (utf16_ ? rest / 2 : rest);
 }
 
 bool TextInput::next(std::string& block) {
@@ -120,6 +109,7 @@ bool TextInput::next(std::string& block) {
     newline = held_.rfind('\n');
     if (newline != std::string::npos || !in_) break;
   }
+  if (!in_) held_.resize(held_.size() - cut_character(held_));
   const size_t length = in_ ? newline + 1 : held_.size();
   block.swap(held_);
   held_.assign(block, length);
@@ -128,19 +118,27 @@ bool TextInput::next(std::string& block) {
 }
 
 std::string TextInput::all() {
-  std::string text;
-  text.reserve(held_.size() + std::min(size(), size_t{1} << 30));  // a special file may claim any size
-  for (std::string block; next(block);) text += block;
-  return text;
+  const size_t expected = std::min(size(), size_t{1} << 30);  // a special file may claim any size
+  for (size_t bytes = expected > 0 ? expected + 1 : kHead; in_; bytes *= 2) fill(bytes);
+  if (!cut_.empty() && failure_.empty()) failure_ = "the file ends inside a character of UTF-16";
+  return std::exchange(held_, {});
 }
 
 void TextInput::fetch_ahead() {
   if (size() > 0) fill(kBlock);
 }
 
-std::string as_utf8(const std::string& bytes) {
-  std::istringstream in(bytes);
-  return TextInput(in).all();
+tl::expected<std::string, std::string> as_utf8(std::string_view bytes) {
+  std::istringstream in{std::string(bytes)};
+  TextInput input(in);
+  std::string text = input.all();
+  if (!input.failure().empty()) return tl::unexpected(input.failure());
+  if (text.find('\0') != std::string::npos) return tl::unexpected<std::string>(kHasZeroBytes);
+  const size_t bad = find_no_utf8(text);
+  if (bad == std::string::npos) return text;
+  return tl::unexpected(fmt::format("line {}: byte 0x{:02x} is not UTF-8: save the file as UTF-8",
+                                    1 + std::count(text.data(), text.data() + bad, '\n'),
+                                    static_cast<unsigned char>(text[bad])));
 }
 
 }  // namespace checkers

@@ -128,7 +128,9 @@ std::string_view to_string(Inspector::Verb verb) { return kSceneVerbs.at(static_
 tl::expected<Scene, std::string> parse_scene(const std::string& source, const std::string& bytes) {
   Scene scene;
   scene.source = scene.title = on_one_line(source);
-  scene.text = defused(checkers::as_utf8(bytes));
+  const auto text = checkers::as_utf8(bytes);
+  if (!text) return tl::unexpected(fmt::format("{}: {}", scene.source, text.error()));
+  scene.text = defused(*text);
   std::istringstream lines(scene.text);
   int number = 0;
   bool follows_caption = false;

@@ -40,7 +40,9 @@ std::string add_host(std::vector<SshHost>& hosts, SshHost host) {
 
 HostList parse_hosts(std::string_view text) {
   std::vector<SshHost> hosts;
-  std::istringstream lines(checkers::as_utf8(std::string(text)));
+  const auto utf8 = checkers::as_utf8(text);
+  if (!utf8) return tl::unexpected(utf8.error());
+  std::istringstream lines(*utf8);
   int number = 0;
   for (std::string line; std::getline(lines, line);) {
     ++number;

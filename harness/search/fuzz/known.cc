@@ -32,7 +32,9 @@ tl::expected<std::vector<std::string>, std::string> read_known_names(const std::
   if (file.empty()) return names;
   const auto bytes = read_file(file);
   if (!bytes) return tl::unexpected("--known: " + bytes.error());
-  std::istringstream text(checkers::as_utf8(*bytes));
+  const auto utf8 = checkers::as_utf8(*bytes);
+  if (!utf8) return tl::unexpected("--known: " + utf8.error());
+  std::istringstream text(*utf8);
   int number = 0;
   for (std::string line; std::getline(text, line);) {
     ++number;

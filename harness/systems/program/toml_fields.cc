@@ -137,10 +137,11 @@ tl::expected<void, std::string> read_toml(const std::filesystem::path& file,
   if (!in.is_open() || in.bad()) return bad("cannot be read: " + std::generic_category().message(errno));
   std::ostringstream text;
   text << in.rdbuf();
-  const std::string utf8 = checkers::as_utf8(text.str());
-  if (const std::string why = node::why_toml_is_too_deep(utf8); !why.empty()) return bad(why);
+  const auto utf8 = checkers::as_utf8(text.str());
+  if (!utf8) return bad(utf8.error());
+  if (const std::string why = node::why_toml_is_too_deep(*utf8); !why.empty()) return bad(why);
   try {
-    if (const std::string error = read(toml::parse(utf8)); !error.empty()) return bad(error);
+    if (const std::string error = read(toml::parse(*utf8)); !error.empty()) return bad(error);
   } catch (const toml::parse_error& error) {
     const bool is_bare = error.description().ends_with("could not determine value type");
     const bool is_open = error.description().find("unescaped control characters") != std::string_view::npos;

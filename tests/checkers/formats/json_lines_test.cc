@@ -290,11 +290,26 @@ TEST(HistoryFile, Utf16IsRead) {
         (bytes += little ? low : high) += little ? high : low;
       }
       const auto h = read(bytes), expected = read(text);
+      if (!marked) {
+        EXPECT_EQ(error_of(bytes), std::string("h:1:1: ") + kHasZeroBytes);
+        continue;
+      }
       ASSERT_TRUE(h.has_value()) << to_string(h.error(), "h");
       ASSERT_EQ(h->events.size(), 2u);
       EXPECT_EQ(h->events[0].value, expected->events[0].value);
     }
   }
+}
+
+TEST(HistoryFile, BytesThatAreNoTextAreRefusedWithTheCause) {
+  using namespace std::string_literals;
+  EXPECT_EQ(as_utf8("\xFE\xFF\0a\xD8\x3E\xDD\xC0"s), "a🧀");
+  EXPECT_EQ(as_utf8("a\ncaf\xE9").error(), "line 2: byte 0xe9 is not UTF-8: save the file as UTF-8");
+  EXPECT_EQ(as_utf8("\xFE\xFF\0a\xD8\x3E"s).error(), "the file ends inside a character of UTF-16");
+  EXPECT_EQ(as_utf8("a\0b\0"s).error(), kHasZeroBytes);
+  EXPECT_NE(error_of("\xFE\xFF\0{\xDD\xC0\0}"s).find("half a surrogate pair"), std::string::npos);
+  // The last byte is no UTF-8, and dropping it would change the value.
+  EXPECT_NE(error_of("process,f,key,start,end,input\n0,put,k,1,2,caf\xE9").find("not UTF-8"), std::string::npos);
 }
 
 // A run that is killed leaves half a line in its history. The events before that line still count.
