@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
+#include <boost/beast/core/detail/base64.hpp>
 
 namespace harness::web {
 
@@ -54,17 +54,9 @@ void collect(std::string_view module, std::vector<std::string_view>& modules) {
 }  // namespace
 
 std::string base64(std::string_view bytes) {
-  constexpr std::string_view kDigits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string out;
-  out.reserve((bytes.size() + 2) / 3 * 4);
-  for (size_t i = 0; i < bytes.size(); i += 3) {
-    std::array<unsigned char, 3> three{};
-    const std::string_view piece = bytes.substr(i, 3);
-    std::copy(piece.begin(), piece.end(), three.begin());
-    const unsigned all = three[0] << 16 | three[1] << 8 | three[2];
-    for (size_t digit = 0; digit < 4; ++digit)
-      out += digit > piece.size() ? '=' : kDigits[all >> (18 - 6 * digit) & 63];
-  }
+  namespace beast = boost::beast::detail::base64;
+  std::string out(beast::encoded_size(bytes.size()), '\0');
+  beast::encode(out.data(), bytes.data(), bytes.size());
   return out;
 }
 

@@ -4,7 +4,7 @@
 #include <link.h>
 
 #include <algorithm>
-#include <array>
+#include <boost/crc.hpp>
 #include <cstring>
 #include <fstream>
 #include <sstream>
@@ -71,14 +71,9 @@ std::string place_of_library(const std::string& name) {
 }
 
 uint32_t crc32_of(const std::string& bytes) {
-  std::array<uint32_t, 256> table{};
-  for (uint32_t byte = 0; byte < table.size(); ++byte) {
-    table[byte] = byte;
-    for (int bit = 0; bit < 8; ++bit) table[byte] = (table[byte] >> 1) ^ (table[byte] % 2 * 0xEDB88320u);
-  }
-  uint32_t crc = UINT32_MAX;
-  for (const char c : bytes) crc = (crc >> 8) ^ table[(crc ^ static_cast<uint8_t>(c)) & 0xFF];
-  return ~crc;
+  boost::crc_32_type crc;
+  crc.process_bytes(bytes.data(), bytes.size());
+  return crc.checksum();
 }
 
 // Encodes each number in `size` bytes, little-endian.
