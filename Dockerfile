@@ -5,9 +5,12 @@ WORKDIR /opt/dynamocs
 # The packages come first, so that a change of the sources does not install them again.
 COPY cmake/debian-packages.txt cmake/
 RUN apt-get update \
-  && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends git golang-go nodejs sudo \
+  && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends ca-certificates git golang-go sudo \
     $(awk '$1 == "run" || $1 == "lab" {print $2}' cmake/debian-packages.txt) \
   && rm -rf /var/lib/apt/lists/*
+COPY --from=mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
+COPY cmake/toolchain.sh cmake/
+RUN cmake/toolchain.sh /usr/local && micromamba clean --all --yes
 # The user of the dev container. bin/test installs its packages by sudo.
 RUN useradd --create-home --shell /bin/bash dev && echo 'dev ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/dev
 # The volume of compose.yaml takes this mode, so that any user can keep a cache in it.

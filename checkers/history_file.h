@@ -2,12 +2,12 @@
 // docs/reference/jepsen-formats.md describe them.
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <iosfwd>
 #include <map>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/check_options.h"
@@ -46,10 +46,10 @@ const std::vector<HistoryFormat>& history_formats();
 
 // Reads a history from a stream, without keeping its text in memory. Input that is malformed, or that no run could have
 // recorded, is an error. Input that is merely unusual adds a warning to History::notes.
-tl::expected<History, ReadError> read_history(std::istream& in, const Reading& how = {});
+std::expected<History, ReadError> read_history(std::istream& in, const Reading& how = {});
 // Like read_history(), but returns the compact form (packed_history.h).
 struct PackedHistory;
-tl::expected<PackedHistory, ReadError> read_packed_history(std::istream& in, const Reading& how = {});
+std::expected<PackedHistory, ReadError> read_packed_history(std::istream& in, const Reading& how = {});
 
 // Each to_line() returns one line of history.jsonl, ending in '\n'. The harness writes the lines as things happen, so
 // that a run that is killed leaves a readable file.

@@ -47,7 +47,6 @@ need_module(libhiredis-dev hiredis)
 need_module(libseccomp-dev libseccomp >=2.5.4)
 need_files(libtomlplusplus-dev tomlplusplus toml++/toml.h "")
 need_files(liblmdb-dev lmdb lmdb.h lmdb)
-need_header(libexpected-dev tl/expected.hpp EXPECTED_INCLUDE_DIR)
 need_header(rapidjson-dev rapidjson/reader.h RAPIDJSON_INCLUDE_DIR)
 need_header(libxxhash-dev xxhash.h XXHASH_INCLUDE_DIR)
 need_header(libboost-dev boost/beast/http/parser.hpp BOOST_INCLUDE_DIR)
@@ -64,6 +63,9 @@ if(missing)
   message(FATAL_ERROR "These libraries are missing or too old. Install them (Debian's packages are in brackets), "
     "or use the conda environment cmake/environment.yml:\n  ${missing}")
 endif()
+
+# Its -D_FILE_OFFSET_BITS=64 changes nothing on 64-bit systems, but g++ would refuse the precompiled headers.
+set_property(TARGET PkgConfig::hiredis PROPERTY INTERFACE_COMPILE_OPTIONS "")
 
 # Without one of these, only its feature is refused: faults of real disks, faults of real links, archives of images, and charts.
 pkg_check_modules(fuse3 IMPORTED_TARGET fuse3)

@@ -6,20 +6,12 @@
 #   cold  runs once per command or per run, like flags, set-up and wording; clang needs 0.45 of the time for it
 option(DYNAMOCS_BUILD_SOONER "Optimise only hot code fully; the presets do, but not that of packages" OFF)
 
-# Flags for code that need not be fast. clang's -Og takes nearly as long as its -O2.
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-  set(LIGHT_OPTIMISATION $<$<CONFIG:Release>:-Og>)
-else()
-  set(LIGHT_OPTIMISATION -O0)
-endif()
+# Flags for code that need not be fast.
+set(LIGHT_OPTIMISATION -O0)
 
 if(DYNAMOCS_BUILD_SOONER)
   set(cold_flags ${LIGHT_OPTIMISATION})
-  if(CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_BUILD_TYPE STREQUAL Release)
-    # Most of the optimiser's time goes into the copies of strings and containers that it inlines into every caller.
-    set(hot_flags -fno-unroll-loops -fno-slp-vectorize "SHELL:-mllvm -inline-threshold=100 -mllvm -inlinehint-threshold=100")
-    set(warm_flags -O1 "SHELL:-mllvm -inline-threshold=50 -mllvm -inlinehint-threshold=50") # -fast-isel would miscompile
-  endif()
+  set(warm_flags $<$<CONFIG:Release>:-O1>)
 endif()
 
 # compile_as(hot|warm|cold TARGET…)
@@ -68,7 +60,6 @@ endfunction()
 function(inline_eagerly)
   if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT DYNAMOCS_BUILD_SOONER)
     set_property(TARGET ${ARGN} APPEND PROPERTY COMPILE_OPTIONS -O3
-      "$<$<CXX_COMPILER_ID:Clang>:SHELL:-mllvm -inline-threshold=800>"
       "$<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=200;-Wno-stringop-overflow;-Wno-array-bounds>")
   endif()
 endfunction()

@@ -14,9 +14,10 @@ if(NOT DEFINED CMAKE_UNITY_BUILD) # as in the presets: it saves more than half o
   set(CMAKE_UNITY_BUILD ON)
   set(CMAKE_UNITY_BUILD_BATCH_SIZE 100)
 endif()
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # there are none, and scanning rules out unity builds
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
@@ -38,24 +39,33 @@ if(CCACHE)
     ${CCACHE})
 endif()
 # lld is optional too. It links in a fifth of the time.
-find_program(LLD NAMES ld.lld-19 ld.lld)
-if(LLD AND CMAKE_CXX_COMPILER_ID STREQUAL Clang)
-  add_link_options(--ld-path=${LLD})
+find_program(LLD ld.lld HINTS /usr/lib/llvm-22/bin)
+if(LLD)
+  cmake_path(GET LLD PARENT_PATH folder_of_lld)
+  add_link_options(-B${folder_of_lld} -fuse-ld=lld)
+endif()
+
+# clang serves for linting, sanitizers and fuzzing. It would take the system's libstdc++, which may be too old for C++23.
+execute_process(COMMAND g++ -print-file-name=libstdc++.so.6 OUTPUT_VARIABLE LIBSTDCXX OUTPUT_STRIP_TRAILING_WHITESPACE)
+if(CMAKE_CXX_COMPILER_ID STREQUAL Clang AND NOT CMAKE_CROSSCOMPILING)
+  execute_process(COMMAND g++ -print-libgcc-file-name OUTPUT_VARIABLE libgcc COMMAND_ERROR_IS_FATAL ANY)
+  cmake_path(GET libgcc PARENT_PATH folder_of_gcc)
+  cmake_path(GET LIBSTDCXX PARENT_PATH CMAKE_BUILD_RPATH)
+  add_compile_options(--gcc-install-dir=${folder_of_gcc})
+  add_link_options(--gcc-install-dir=${folder_of_gcc})
 endif()
 
 # A seed gives the same run on every processor. Where compilers may fuse a * b + c, they round it differently from x86-64.
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
   add_compile_options(-ffp-contract=off)
 endif()
-# Both make the many short calls of memcpy, memcmp and delete cheaper.
-add_compile_options("$<$<CONFIG:Release>:-fno-plt;-fsized-deallocation>")
+# This makes the many short calls of memcpy and memcmp cheaper.
+add_compile_options($<$<CONFIG:Release>:-fno-plt>)
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Werror=return-type -Werror=switch)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-  # The first two are false alarms of g++ 12 inside std::variant, std::optional and std::string; clang and the
-  # sanitizers look for the same bugs. The third fires because unity builds treat a .cc file as a header.
-  add_compile_options(-Wno-maybe-uninitialized -Wno-restrict -Wno-subobject-linkage)
-elseif(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 19 AND CMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES MATCHES "c\\+\\+/12")
-  add_compile_options(-Wno-deprecated-declarations) # it would warn of what std::stable_sort calls in libstdc++ 12
+  # The first gives false alarms inside std::variant and std::optional; clang-tidy and the sanitizers look for the same
+  # bugs. The second fires because unity builds treat a .cc file as a header.
+  add_compile_options(-Wno-maybe-uninitialized -Wno-subobject-linkage)
 endif()
 if(DYNAMOCS_SANITIZE)
   # Leaves out the checks of UndefinedBehaviorSanitizer that AddressSanitizer also covers, because they double the build

@@ -27,7 +27,7 @@ work, and judges what they saw. dynamo-node is the small Dynamo that it tests.")
 
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_NAME libdynamocs-dev)
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_SECTION libdevel)
-set(CPACK_DEBIAN_LIBRARY_PACKAGE_DEPENDS "libfmt-dev, libexpected-dev, nlohmann-json3-dev, librapidcheck-dev")
+set(CPACK_DEBIAN_LIBRARY_PACKAGE_DEPENDS "libfmt-dev, nlohmann-json3-dev, librapidcheck-dev")
 set(CPACK_COMPONENT_LIBRARY_DESCRIPTION
   "The checkers of DynamoCS for programs of your own: they read a history of
 operations and say which promises it breaks. A second library tests CRDTs.")

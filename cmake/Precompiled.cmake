@@ -1,11 +1,7 @@
-# Precompiles the libraries' headers that nearly every source includes. Only clang's builds do that, so those of
-# g++ notice a missing #include. A target stays out by the property DISABLE_PRECOMPILE_HEADERS.
-if(NOT CMAKE_CXX_COMPILER_ID STREQUAL Clang)
-  return()
-endif()
-
-set(common_headers algorithm array charconv chrono cmath deque filesystem fstream functional map memory mutex optional set
-  span sstream string thread unordered_map unordered_set variant vector fmt/format.h fmt/ranges.h tl/expected.hpp)
+# Precompiles the libraries' headers that nearly every source includes. A target stays out by the property
+# DISABLE_PRECOMPILE_HEADERS.
+set(common_headers algorithm array charconv chrono cmath deque expected filesystem fstream functional map memory mutex optional set
+  span sstream string thread unordered_map unordered_set variant vector fmt/format.h fmt/ranges.h)
 set(test_headers ${common_headers} gmock/gmock.h gtest/gtest.h nlohmann/json.hpp)
 
 # The last flag such as -O2 that the target is compiled with.
@@ -31,10 +27,10 @@ function(add_precompiled name kind optimisation)
   # The result holds paths and dates, so ccache must not keep it. For the sources that use it, ccache looks at the .sum
   # file in its place, and at the headers themselves.
   set_target_properties(${name} PROPERTIES CXX_COMPILER_LAUNCHER "${on_huge_pages}" UNITY_BUILD OFF)
-  file(CONFIGURE OUTPUT CMakeFiles/${name}.dir/cmake_pch.hxx.pch.sum CONTENT "${headers}")
+  file(CONFIGURE OUTPUT CMakeFiles/${name}.dir/cmake_pch.hxx${CMAKE_PCH_EXTENSION}.sum CONTENT "${headers}")
 endfunction()
 
-# clang refuses headers that were precompiled with another optimisation, or without -pthread.
+# Compilers refuse headers that were precompiled with another optimisation, or with other macros.
 function(use_precompiled target)
   optimisation_of(${target} optimisation)
   get_target_property(libraries ${target} LINK_LIBRARIES)
@@ -48,6 +44,7 @@ function(use_precompiled target)
   endif()
   target_precompile_headers(${target} REUSE_FROM ${precompiled})
   target_compile_options(${target} PRIVATE -pthread)
+  target_compile_definitions(${target} PRIVATE $<TARGET_PROPERTY:fmt::fmt,INTERFACE_COMPILE_DEFINITIONS>)
 endfunction()
 
 function(use_precompiled_in folder)

@@ -2,6 +2,7 @@
 # cross_arm64.sh [CMAKE ARGUMENT]…: builds the programs for arm64, in build/arm64/bin, on a Debian for another processor.
 #
 # Debian's libraries for arm64 are unpacked in build/arm64/sysroot. The machine's own apt and dpkg learn nothing of them.
+# clang compiles, with GCC 16's standard library from conda-forge, which is linked statically. It needs micromamba.
 set -euo pipefail
 self=$(readlink -f "${BASH_SOURCE[0]}")
 # shellcheck source=cmake/setup.sh
@@ -29,16 +30,20 @@ make_sysroot() {
   echo "$*" >"$sysroot/packages"
 }
 
-install_packages run lab
+install_packages run lab ci
+install_toolchain
 mapfile -t libraries < <(awk '$1 == "run" && $2 ~ /^lib|-dev$/ {print $2}' "$root/cmake/debian-packages.txt")
-libraries+=("libstdc++-$(g++ -dumpversion)-dev")
 grep -qsxF "${libraries[*]}" "$sysroot/packages" || make_sysroot "${libraries[@]}"
+[[ -d $build/gcc ]] || micromamba create --yes --quiet --channel conda-forge --prefix "$build/gcc" \
+  lib{gcc,stdcxx}-devel_linux-aarch64=16
+gcc=("$build"/gcc/lib/gcc/aarch64-*/16*)
 
 export PKG_CONFIG_SYSROOT_DIR=$sysroot PKG_CONFIG_LIBDIR=$sysroot/usr/lib/aarch64-linux-gnu/pkgconfig:$sysroot/usr/share/pkgconfig
 cd "$root"
 cmake --preset release -B "$build" -D DYNAMOCS_TESTS=OFF -D CMAKE_SYSTEM_NAME=Linux -D CMAKE_SYSTEM_PROCESSOR=aarch64 \
-  -D "CMAKE_SYSROOT=$sysroot" -D CMAKE_CXX_COMPILER=clang++-19 -D CMAKE_CXX_COMPILER_TARGET=aarch64-linux-gnu \
-  -D CMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld -DCMAKE_FIND_ROOT_PATH_MODE_{LIBRARY,INCLUDE,PACKAGE}=ONLY \
+  -D "CMAKE_SYSROOT=$sysroot" -D CMAKE_CXX_COMPILER=clang++-22 -D CMAKE_CXX_COMPILER_TARGET=aarch64-linux-gnu \
+  -D "CMAKE_CXX_FLAGS=--gcc-install-dir=${gcc[0]}" -D "CMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld -static-libstdc++ -static-libgcc" \
+  -DCMAKE_FIND_ROOT_PATH_MODE_{LIBRARY,INCLUDE,PACKAGE}=ONLY \
   -D CMAKE_FIND_ROOT_PATH_MODE_PROGRAM=NEVER "$@"
 remove_stale_precompiled
 one_job_per_processor

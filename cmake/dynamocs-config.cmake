@@ -1,5 +1,5 @@
 # find_package(dynamocs): gives the target dynamocs::checkers. With `COMPONENTS reconcile`, or if its dependencies are
-# there, it also gives dynamocs::reconcile. The headers of both need tl::expected (tl/expected.hpp).
+# there, it also gives dynamocs::reconcile.
 include(CMakeFindDependencyMacro)
 find_dependency(fmt 9)
 include(${CMAKE_CURRENT_LIST_DIR}/dynamocs-targets.cmake)

@@ -4,15 +4,13 @@ channels:
   - conda-forge
   - nodefaults
 dependencies:
-  - clangxx
   - lld
-  - gxx # builds the lab's exercises in C++
+  - gxx=16
   - sysroot_linux-64=2.34
-  - cmake
+  - cmake=4.4
   - ninja
   - pkg-config
   - cli11
-  - cpp-expected
   - fmt
   - jemalloc
   - libarchive

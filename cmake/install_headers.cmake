@@ -1,7 +1,7 @@
 # Installs the public headers of the checkers (those that docs/inside/write-a-checker.md names) and of the reconciler, and
 # every header that they include.
 # Expects the variables `source` (the repository) and `headers` (the destination).
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 set(open checkers/explain.h checkers/history_file.h checkers/operations.h checkers/data_type.h
   checkers/input.h checkers/check_options.h checkers/progress.h checkers/verdict.h harness/reconcile/gtest.h)
 set(done "")

@@ -2,7 +2,7 @@
 # documents that they refer to. Expects the variables `harness`, `source`, and the destinations `manual`, `data` and
 # `documents`.
 
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 # text(KIND PROGRAM FOLDER NAME): installs the output of `harness text KIND PROGRAM` as FOLDER/NAME.
 macro(text kind program folder name)

@@ -6,7 +6,7 @@
 root=${BASH_SOURCE[0]%/cmake/setup.sh}
 program=${self:?must be set} # the name used in messages, such as bin/harness
 program=${program#"$root"/}
-release=$root/build/release environment=$root/build/environment
+release=$root/build/release environment=$root/build/environment toolchain=$root/build/toolchain
 sources=(node checkers workloads nemesis harness lab/program tests/bench)
 
 # iptables and ip are in /usr/sbin, which an ordinary user's PATH lacks on Debian.
@@ -64,6 +64,7 @@ missing_packages() {
 has_environment() { [[ -e $environment/.created ]]; }
 
 enter_environment() {
+  [[ ! -e $toolchain/bin/cmake ]] || export PATH=$toolchain/bin:$PATH
   has_environment || return 0
   export PATH=$environment/bin:$PATH CMAKE_PREFIX_PATH=$environment
 }
@@ -115,22 +116,30 @@ install_packages() {
     die "apt-get failed; to see why: ${install[*]}"
 }
 
-# clang builds the tree sooner than g++. CMake reads CXX only the first time.
-usual_compiler() { type -P "$environment/bin/clang++" || type -P clang++-19 || type -P clang++; }
+# is_at_least VERSION COMMAND…: true if the first number that the command prints is that version or a later one.
+is_at_least() { [[ $("${@:2}" 2>/dev/null) =~ [0-9][0-9.]* ]] && printf '%s\n' "$1" "${BASH_REMATCH[0]}" | sort -CV; }
+
+# Debian 12 and 13 have older versions than the build needs.
+install_toolchain() {
+  ! { is_at_least 16 g++ -dumpversion && is_at_least 4.4 cmake --version; } || return 0
+  say "the build needs GCC 16 and CMake 4.4 on the PATH; installing them from conda-forge into $toolchain"
+  quietly "$root/cmake/toolchain.sh" "$toolchain" || die "install GCC 16 and CMake 4.4, or micromamba (see docs/start/install.md)"
+  enter_environment
+}
 
 # build_preset PRESET TARGET…: builds in build/PRESET.
 build_preset() (
   cd "$root" || return
+  install_toolchain
   remove_stale_precompiled
   one_job_per_processor
-  [[ build/$1/build.ninja -nt CMakePresets.json ]] || CXX=${CXX:-$(usual_compiler)} cmake --preset "$1" || return
+  [[ build/$1/build.ninja -nt CMakePresets.json ]] || cmake --preset "$1" || return
   cmake --build "build/$1" --target "${@:2}"
 ) >&2
 
 # configure TARGET…: the tests are left out until they are first wanted, and so are the packages that they need.
 configure() {
   local cache=$release/CMakeCache.txt had=OFF tests
-  local -x CXX=${CXX:-$(usual_compiler)}
   cd "$root" || return
   ! grep -qsx "DYNAMOCS_TESTS:BOOL=ON" "$cache" || had=ON
   [[ $1 == all ]] && tests=ON || tests=$had
@@ -141,10 +150,10 @@ configure() {
   fi # otherwise ninja configures again by itself when it has to
 }
 
-# clang refuses a precompiled header once a package has replaced one of its files. ninja misses that, because such files
+# A precompiled header is out of date once a package has replaced one of its files. ninja misses that, because such files
 # keep the date that they have in the package. The time of their last change of status tells.
 remove_stale_precompiled() (
-  for found in "$root"/build/*/CMakeFiles/*/*.pch; do
+  for found in "$root"/build/*/CMakeFiles/*/*.[gp]ch; do
     [[ -e $found ]] || continue
     cd "${found%/CMakeFiles/*}" || return
     precompiled=CMakeFiles/${found##*/CMakeFiles/}
@@ -206,6 +215,7 @@ build_release() {
       programs) install_packages run lab ;;
       all) install_packages run lab test ;;
     esac 9>&-
+    install_toolchain 9>&-
     [[ -x $release/bin/harness ]] || warn_of_obstacles
     # The stamp is made before the build, so that a file that changes during the build counts as newer.
     touch "$stamp.new"

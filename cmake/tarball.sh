@@ -2,9 +2,9 @@
 # tarball.sh BUILD FOLDER: packs the programs of BUILD with their libraries, for Ubuntu 22.04, Debian 12 and later.
 set -euo pipefail
 build=$1 folder=$2
-# The newest versions of glibc and libstdc++ that Ubuntu 22.04 has.
-newest=(GLIBC_2.35 GLIBCXX_3.4.30)
-# These come from the user's system. Debian's libevent and libarchive are among them because they need a newer glibc.
+limit=GLIBC_2.35 # that of Ubuntu 22.04
+# These come from the user's system, or are installed with the programs, as libstdc++ is.
+# Debian's libevent and libarchive are among them because they need a newer glibc.
 from_system='^(libc|libm|libpthread|libdl|librt|libgcc_s|libstdc\+\+|libarchive|libevent[-_a-z0-9.]*)\.so'
 
 work=$(mktemp -d)
@@ -27,11 +27,10 @@ while read -r -d '' program; do
   patchelf --force-rpath --set-rpath "\$ORIGIN/$(realpath --relative-to="${program%/*}" "$libraries")" "$program"
 done < <(find "$top" -type f -executable -not -path '*/share/*' -print0)
 
-for limit in "${newest[@]}"; do
-  needed=$(find "$top/bin" "$top/lib" -type f -exec objdump -p {} + 2>/dev/null | grep -oE "${limit%_*}_[0-9.]+" | sort -V | tail -1)
-  [[ $(printf '%s\n' "$needed" "$limit" | sort -V | tail -1) == "$limit" ]] && continue
+needed=$(find "$top/bin" "$top/lib" -type f -exec objdump -p {} + 2>/dev/null | grep -oE 'GLIBC_[0-9.]+' | sort -V | tail -1)
+if ! printf '%s\n' "$needed" "$limit" | sort -CV; then
   echo "${0##*/}: the programs need $needed, and Ubuntu 22.04 has $limit: build them on Debian 12" >&2
   exit 1
-done
+fi
 tar -C "$work" --owner=0 --group=0 -czf "$folder/$name.tar.gz" "$name"
 echo "$folder/$name.tar.gz"

@@ -33,7 +33,7 @@ bool CrashPoint::matches(const CrashPoint& reached) const {
          (file.empty() || ::fnmatch(file.c_str(), reached.file.c_str(), 0) == 0);
 }
 
-tl::expected<std::optional<CrashPoint>, std::string> take_crash_point(std::vector<std::string>& words) {
+std::expected<std::optional<CrashPoint>, std::string> take_crash_point(std::vector<std::string>& words) {
   const auto first = std::ranges::find_if(words, [](const auto& word) { return word == "before" || word == "after"; });
   if (first == words.end()) return std::nullopt;
   CrashPoint point{.is_after = *first == "after"};
@@ -44,16 +44,16 @@ tl::expected<std::optional<CrashPoint>, std::string> take_crash_point(std::vecto
   }
   const auto* call = std::ranges::find(kCallWords, word == words.end() ? "" : *word++, &CallWords::name);
   if (call == std::end(kCallWords)) {
-    return tl::unexpected(fmt::format(
+    return std::unexpected(fmt::format(
         "{0}: expected write, sync, rename, unlink or answer, as in \"{0} sync\" or \"{0} 3rd write wal/*\"", *first));
   }
   point.call = static_cast<CrashPoint::Call>(call - kCallWords);
   if (word != words.end() && point.call != CrashPoint::Call::kAnswer) point.file = *word++;
   if (word != words.end())
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("expected the end of the line after \"{}\", but got \"{}\"", to_words(point), *word));
   if (point.file.starts_with('/') || point.file.starts_with("{data}"))
-    return tl::unexpected(fmt::format("\"{}\": name the file relative to the node's {{data}}", point.file));
+    return std::unexpected(fmt::format("\"{}\": name the file relative to the node's {{data}}", point.file));
   words.erase(first, words.end());
   return point;
 }

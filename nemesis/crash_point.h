@@ -2,10 +2,10 @@
 // (docs/guides/simulated-stores.md).
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 namespace nemesis {
@@ -41,7 +41,7 @@ struct CrashSite {
 };
 
 // Takes `before|after [NTH] CALL [FILE]` from the end of the words of a line, if it is there.
-tl::expected<std::optional<CrashPoint>, std::string> take_crash_point(std::vector<std::string>& words);
+std::expected<std::optional<CrashPoint>, std::string> take_crash_point(std::vector<std::string>& words);
 std::string to_words(const CrashPoint& point);
 std::string describe(const CrashPoint& point, const std::string& node);  // "just after n1 synced wal/7.log"
 

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <string>
-#include <tl/expected.hpp>
 #include <utility>
 #include <vector>
 
@@ -16,11 +16,11 @@ namespace nemesis {
 // (checkers/cluster/fault_effects.h). A counter is 0 if the action had nothing to do. A fault that lasts reports its
 // counters when it is undone.
 using Measurements = std::map<std::string, uint64_t>;
-using Applied = tl::expected<Measurements, std::string>;
+using Applied = std::expected<Measurements, std::string>;
 
 class FaultTarget {
  public:
-  using Status = tl::expected<void, std::string>;  // the error says what failed, for people
+  using Status = std::expected<void, std::string>;  // the error says what failed, for people
 
   virtual ~FaultTarget() = default;
 

@@ -45,7 +45,7 @@ bool keeps_others_away(const Nemesis& nemesis) {
 }
 
 // Draws a schedule in which the nemeses that keep others away wait at least `rest` after each of their faults.
-tl::expected<Schedule, std::string> draw_with_rest(Settings settings, Millis rest) {
+std::expected<Schedule, std::string> draw_with_rest(Settings settings, Millis rest) {
   ScheduleBuilder builder(settings);
   for (const Nemesis* nemesis : in_order_of_drawing(settings.nemeses)) {
     if (nemesis->draw == nullptr) continue;
@@ -53,7 +53,7 @@ tl::expected<Schedule, std::string> draw_with_rest(Settings settings, Millis res
     settings.least_rest = keeps_others_away(*nemesis) ? rest : Millis(0);
     nemesis->draw(builder);
     if (builder.faults().size() > before) continue;
-    return tl::make_unexpected(fmt::format(
+    return std::unexpected(fmt::format(
         "a time limit of {} ms is too short for the nemesis {}, which acts about every {} ms (--nemesis-interval){}",
         settings.time_limit.count(), nemesis->name, settings.interval.count(),
         before == 0 ? "" : ": its faults must not overlap those of other nemeses, or the repairs after them"));
@@ -139,8 +139,8 @@ std::string what_does_not_fit(const Settings& settings) {
   return "";
 }
 
-tl::expected<Schedule, std::string> draw_schedule(const Settings& settings) {
-  if (std::string wrong = what_does_not_fit(settings); !wrong.empty()) return tl::make_unexpected(wrong);
+std::expected<Schedule, std::string> draw_schedule(const Settings& settings) {
+  if (std::string wrong = what_does_not_fit(settings); !wrong.empty()) return std::unexpected(wrong);
   for (Millis rest{0};; rest += std::max(settings.interval, rest / 2)) {
     auto schedule = draw_with_rest(settings, rest);
     if (schedule || rest >= settings.time_limit) return schedule;

@@ -2,11 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "nemesis/schedule.h"
@@ -118,7 +118,7 @@ const std::vector<PartitionShape>& partition_shapes();  // isolate-one, halves, 
 //
 // Adding a nemesis moves other faults only to avoid conflicts, such as pausing a dead node. If that leaves a nemesis
 // without a turn, those that take nodes down strike less often. It is an error if even one fault of each is too much.
-tl::expected<Schedule, std::string> draw_schedule(const Settings& settings);
+std::expected<Schedule, std::string> draw_schedule(const Settings& settings);
 // Whether draw_schedule() succeeds with every nemesis striking as often as it usually does.
 bool fits_at_full_pace(const Settings& settings);
 // The error of draw_schedule() that no longer run would cure, or "".

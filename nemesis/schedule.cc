@@ -65,11 +65,11 @@ std::optional<Millis> parse_time(std::string_view word) {
 
 std::string time_word(Millis at) { return fmt::format("@{}.{:03}s", at.count() / 1000, at.count() % 1000); }
 
-using Parsed = tl::expected<FaultEvent, std::string>;
+using Parsed = std::expected<FaultEvent, std::string>;
 
 // partition SHAPE [side,side|side,side] from>to …
 Parsed parse_partition(FaultEvent event, const Words& words) {
-  if (words.size() < 3) return tl::make_unexpected("partition: expected the name of its shape");
+  if (words.size() < 3) return std::unexpected("partition: expected the name of its shape");
   event.shape = words[2];
   for (size_t i = 3; i < words.size(); ++i) {
     const Words ends = split(words[i], '>');
@@ -78,19 +78,19 @@ Parsed parse_partition(FaultEvent event, const Words& words) {
     } else if (ends.size() == 2 && !ends[0].empty() && !ends[1].empty()) {
       event.cuts.push_back({ends[0], ends[1]});
     } else {
-      return tl::make_unexpected(fmt::format("\"{}\" is not a link to cut: expected from>to", words[i]));
+      return std::unexpected(fmt::format("\"{}\" is not a link to cut: expected from>to", words[i]));
     }
   }
   if (event.cuts.empty() && !is_placeholder(event.shape, event))
-    return tl::make_unexpected(
+    return std::unexpected(
         "a partition needs a name and at least one link to cut, as in: partition my-split n1>n2 (which drops messages "
         "from n1 to n2)");
   return event;
 }
 
 // Makes the error "ACTION: expected WHAT".
-tl::unexpected<std::string> expected(const std::string& action, std::string_view what) {
-  return tl::unexpected(fmt::format("{}: expected {}", action, what));
+std::unexpected<std::string> expected(const std::string& action, std::string_view what) {
+  return std::unexpected(fmt::format("{}: expected {}", action, what));
 }
 
 // Parses an integer from `least` to `most`, both included.
@@ -120,7 +120,7 @@ Parsed with_links(FaultEvent event, const Words& operands) {
   for (auto link = operands.begin() + 1; link != operands.end(); ++link) {
     const Words ends = split(*link, '>');
     if (ends.size() != 2 || ends[0].empty() || ends[1].empty()) {
-      return tl::make_unexpected(fmt::format("\"{}\" is not a link: expected from>to", *link));
+      return std::unexpected(fmt::format("\"{}\" is not a link: expected from>to", *link));
     }
     event.cuts.push_back({ends[0], ends[1]});
   }
@@ -207,14 +207,14 @@ Parsed parse_members(FaultEvent event, const std::string& action, Words operands
   if (event.at_ack) operands.pop_back();
   const bool somebody = event.at_ack && event.action != Id::kJoin;
   if (operands.empty() && !somebody) {
-    return tl::make_unexpected(fmt::format("{}: expected the names of nodes", action));
+    return std::unexpected(fmt::format("{}: expected the names of nodes", action));
   }
   event.nodes = std::move(operands);
   return event;
 }
 
 // Takes `on TYPE [unseen TIME] [after TIME] [for TIME]` out of the words of a line.
-tl::expected<Trigger, std::string> take_trigger(Words& words) {
+std::expected<Trigger, std::string> take_trigger(Words& words) {
   if (words.size() < 3 || (words[2] != kAnyType && !is_message_type(words[2])))
     return expected(words[1], "a message type or *");
   Trigger trigger{.type = words[2]};
@@ -239,35 +239,35 @@ Parsed parse_event(Words words) {
   FaultEvent event;
   const auto time = parse_time(words[0]);
   if (!time)
-    return tl::make_unexpected(
+    return std::unexpected(
         fmt::format("\"{}\" is not a time: a line begins with @ and its time in seconds, as in @1.500s", words[0]));
   event.at = *time;
   if (words.size() > 1 && words[1] == kOn) {
     auto trigger = take_trigger(words);
-    if (!trigger) return tl::unexpected(trigger.error());
+    if (!trigger) return std::unexpected(trigger.error());
     event.trigger = std::move(*trigger);
   }
   const Action* action = words.size() > 1 ? find_action(words[1]) : nullptr;
   if (action == nullptr) {
     Words names;
     for (const Action& known : all_actions()) names.emplace_back(known.name);
-    return tl::make_unexpected(
+    return std::unexpected(
         fmt::format("{} is not an action: expected one of {}, or a client such as p0 and its operation",
                     words.size() > 1 ? '"' + words[1] + '"' : "the end of the line", fmt::join(names, ", ")));
   }
   event.action = action->id;
   if (event.trigger && event.trigger->length && action->in_force.empty())
-    return tl::unexpected(fmt::format("{} cannot be undone, so it cannot have a duration (\"for\")", words[1]));
+    return std::unexpected(fmt::format("{} cannot be undone, so it cannot have a duration (\"for\")", words[1]));
   if (action->operands == Operands::kNodes) {
     auto point = take_crash_point(words);
-    if (!point) return tl::unexpected(point.error());
+    if (!point) return std::unexpected(point.error());
     event.point = std::move(*point);
     if (is_at_start(event.action) &&
         (!event.point || event.at != Millis(0) || words.size() != 3 || is_placeholder(words[2], event)))
       return expected(
           words[1], fmt::format("the time 0, one node and a system call, as in: @0s {} n1 before 2nd write", words[1]));
     if (event.point && !is_at_start(event.action) && event.action != Id::kKill && event.action != Id::kCutPower)
-      return tl::unexpected(fmt::format("{} cannot wait for a system call; only kill and cut-power can", words[1]));
+      return std::unexpected(fmt::format("{} cannot wait for a system call; only kill and cut-power can", words[1]));
   }
   const Words operands(words.begin() + 2, words.end());
   switch (action->operands) {
@@ -275,11 +275,11 @@ Parsed parse_event(Words words) {
       return parse_partition(std::move(event), words);
     case Operands::kNone:
       if (operands.empty()) return event;
-      return tl::make_unexpected(
+      return std::unexpected(
           fmt::format("{} takes no arguments, but is followed by \"{}\"", words[1], operands.front()));
     case Operands::kVictims:
       if (operands.size() != 1 || !is_number(operands[0]) || operands[0].size() > 3) {
-        return tl::make_unexpected(fmt::format("{}: expected a number of nodes, at most 999", words[1]));
+        return std::unexpected(fmt::format("{}: expected a number of nodes, at most 999", words[1]));
       }
       event.victims = std::stoi(operands[0]);
       return event;
@@ -304,7 +304,7 @@ Parsed parse_event(Words words) {
     case Operands::kMembers:
       return parse_members(std::move(event), words[1], operands);
     case Operands::kNodes:
-      if (operands.empty()) return tl::make_unexpected(fmt::format("{}: expected the names of nodes", words[1]));
+      if (operands.empty()) return std::unexpected(fmt::format("{}: expected the names of nodes", words[1]));
       if (event.action == Id::kSlowDisk && is_number(operands[0])) return parse_slow_disk(std::move(event), operands);
       event.nodes = operands;
       return event;
@@ -313,7 +313,7 @@ Parsed parse_event(Words words) {
 }
 
 // @TIME pCLIENT OPERATION … [via NODE]
-tl::expected<OperationEvent, std::string> parse_operation_event(Millis at, Words words) {
+std::expected<OperationEvent, std::string> parse_operation_event(Millis at, Words words) {
   OperationEvent event;
   event.at = at;
   event.client = std::stoi(words[1].substr(1));
@@ -323,18 +323,18 @@ tl::expected<OperationEvent, std::string> parse_operation_event(Millis at, Words
   }
   words.erase(words.begin(), words.begin() + 2);
   auto operation = workloads::parse_operation(words);
-  if (!operation) return tl::make_unexpected(operation.error());
+  if (!operation) return std::unexpected(operation.error());
   event.operation = std::move(*operation);
   return event;
 }
 
 // Checks the number in the comment "# version=1".
-tl::expected<void, std::string> check_version(std::string_view version) {
+std::expected<void, std::string> check_version(std::string_view version) {
   constexpr int kMost = 1'000'000;
   const auto number = parse_int(version, 1, kMost);
-  if (!number) return tl::unexpected(fmt::format("\"{}\" is not a version of the schedule format", version));
+  if (!number) return std::unexpected(fmt::format("\"{}\" is not a version of the schedule format", version));
   if (*number <= kVersion) return {};
-  return tl::unexpected(fmt::format(
+  return std::unexpected(fmt::format(
       "the schedule has format version {}, but this program supports only versions up to {}", *number, kVersion));
 }
 
@@ -410,14 +410,14 @@ std::string to_text(const Schedule& schedule) {
   return text;
 }
 
-tl::expected<Schedule, std::string> parse_schedule(std::string_view bytes) {
+std::expected<Schedule, std::string> parse_schedule(std::string_view bytes) {
   const auto utf8 = checkers::as_utf8(bytes);
-  if (!utf8) return tl::make_unexpected(utf8.error());
+  if (!utf8) return std::unexpected(utf8.error());
   std::string_view text = *utf8;
   Schedule schedule;
   int number = 0;
   const auto at_line = [&number](const std::string& error) {
-    return tl::make_unexpected(fmt::format("line {}: {}", number, error));
+    return std::unexpected(fmt::format("line {}: {}", number, error));
   };
   for (const std::string& line : split(text, '\n')) {
     ++number;

@@ -13,9 +13,9 @@
 // Times count from the start of the main phase, with a precision of one millisecond.
 #pragma once
 
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "nemesis/action.h"
@@ -42,6 +42,6 @@ std::string to_line(const FaultEvent& event);
 // Writes faults and operations sorted by time. At equal times, faults come first.
 std::string to_text(const Schedule& schedule);
 // Parses a schedule, and sorts its events by time. An error names the line and what was expected there.
-tl::expected<Schedule, std::string> parse_schedule(std::string_view bytes);
+std::expected<Schedule, std::string> parse_schedule(std::string_view bytes);
 
 }  // namespace nemesis

@@ -51,7 +51,7 @@ std::array<uint64_t, 2> draw_incarnation(const node::Options& options) {
   return incarnation;
 }
 
-tl::expected<std::unique_ptr<node::Storage>, std::string> open_storage(const node::CommandLine& line) {
+std::expected<std::unique_ptr<node::Storage>, std::string> open_storage(const node::CommandLine& line) {
   if (line.storage == node::StorageKind::kMemory) return node::make_memory_storage();
   const node::Options& options = line.options;
   auto storage = line.storage == node::StorageKind::kLmdb
@@ -84,7 +84,7 @@ size_t make_room_for(size_t clients) {
 }
 
 int run(const node::CommandLine& line) {
-  tl::expected<std::unique_ptr<node::Storage>, std::string> storage = open_storage(line);
+  std::expected<std::unique_ptr<node::Storage>, std::string> storage = open_storage(line);
   if (!storage) return complain(kCannotStart, storage.error());
 
   node::RuntimeOptions options;

@@ -6,7 +6,7 @@ namespace node {
 
 std::string RingKind::to_string() const { return (cut == Cut::kTokens ? "tokens:" : "equal:") + std::to_string(count); }
 
-tl::expected<RingKind, std::string> RingKind::parse(std::string_view text) {
+std::expected<RingKind, std::string> RingKind::parse(std::string_view text) {
   const size_t colon = text.find(':');
   const std::string_view cut = text.substr(0, colon);
   RingKind ring;
@@ -18,14 +18,14 @@ tl::expected<RingKind, std::string> RingKind::parse(std::string_view text) {
     good = good && error == std::errc() && end == count.data() + count.size();
   }
   if (good) return ring;
-  return tl::unexpected("ring '" + std::string(text) + "' is not tokens[:count] or equal[:partitions]");
+  return std::unexpected("ring '" + std::string(text) + "' is not tokens[:count] or equal[:partitions]");
 }
 
-tl::expected<void, std::string> good_name(const std::string& name) {
+std::expected<void, std::string> good_name(const std::string& name) {
   constexpr size_t kMaxNameBytes = 15;
   constexpr std::string_view kAllowed = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-";
   if (!name.empty() && name.size() <= kMaxNameBytes && name.find_first_not_of(kAllowed) == std::string::npos) return {};
-  return tl::unexpected("name '" + name + "' is not 1 to 15 characters of A-Z a-z 0-9 _ -");
+  return std::unexpected("name '" + name + "' is not 1 to 15 characters of A-Z a-z 0-9 _ -");
 }
 
 std::string_view name_of(Mode mode) {

@@ -4,10 +4,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <utility>
 #include <vector>
 
@@ -48,7 +48,7 @@ struct RingKind {
   static constexpr int kPartitions = 256;  // the default count for kEqual
   std::string to_string() const;           // "tokens:64"
   // Parses "tokens:64", or "tokens" alone with the default count. The error describes the expected form.
-  static tl::expected<RingKind, std::string> parse(std::string_view text);
+  static std::expected<RingKind, std::string> parse(std::string_view text);
   friend bool operator==(const RingKind&, const RingKind&) = default;
 };
 
@@ -172,6 +172,6 @@ struct Options {
 };
 
 // Checks a node's name. The error says what is wrong with it.
-tl::expected<void, std::string> good_name(const std::string& name);
+std::expected<void, std::string> good_name(const std::string& name);
 
 }  // namespace node

@@ -13,8 +13,8 @@ namespace workloads {
 using checkers::List;
 using checkers::Value;
 
-tl::unexpected<std::string> expected_value(std::string_view what, const Value& got) {
-  return tl::unexpected(fmt::format("\"value\": expected {}, got {}", what, checkers::excerpt(to_json(got))));
+std::unexpected<std::string> expected_value(std::string_view what, const Value& got) {
+  return std::unexpected(fmt::format("\"value\": expected {}, got {}", what, checkers::excerpt(to_json(got))));
 }
 
 Value with_integers(const Value& value) {

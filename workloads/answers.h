@@ -2,16 +2,16 @@
 // have (docs/reference/files.md).
 #pragma once
 
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 #include "workloads/workload.h"
 
 namespace workloads {
 
-using Answer = tl::expected<checkers::Value, std::string>;
-tl::unexpected<std::string> expected_value(std::string_view what, const checkers::Value& got);
+using Answer = std::expected<checkers::Value, std::string>;
+std::unexpected<std::string> expected_value(std::string_view what, const checkers::Value& got);
 
 // Drivers spell the number 5 also as 5.0 or "5". Returns `value` with integers for these, also inside of lists.
 checkers::Value with_integers(const checkers::Value& value);

@@ -77,7 +77,7 @@ std::string to_words(const Operation& operation) {
   return operation.ahead && !operation.around ? text + " ahead" : text;
 }
 
-tl::expected<Operation, std::string> parse_operation(const Words& words) {
+std::expected<Operation, std::string> parse_operation(const Words& words) {
   const std::string first = words.empty() ? "" : words.front();
   for (const Operation::Kind kind : checkers::all_kinds()) {
     if (!first.starts_with(name_of(kind))) continue;
@@ -90,7 +90,7 @@ tl::expected<Operation, std::string> parse_operation(const Words& words) {
         operation->ahead = true;
         return std::move(*operation);
       }
-      return tl::unexpected(first + ": expected " + syntax_of(form));
+      return std::unexpected(first + ": expected " + syntax_of(form));
     }
   }
   std::string known;
@@ -98,7 +98,7 @@ tl::expected<Operation, std::string> parse_operation(const Words& words) {
     for (const OperationForm& form : usage_of(kind).operations)
       known += (known.empty() ? "" : ", ") + word_of(kind, form);
   }
-  return tl::unexpected("\"" + first + "\" is not an operation: choose from " + known);
+  return std::unexpected("\"" + first + "\" is not an operation: choose from " + known);
 }
 
 }  // namespace workloads

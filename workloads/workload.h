@@ -20,12 +20,12 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/data_kind.h"
@@ -133,7 +133,7 @@ enum class CartLayout { kObject, kSegregated };
 // that bind() adds.
 // A parse error says what was expected. Each kind of data lists its words (kind_usage.h).
 std::string to_words(const Operation& operation);
-tl::expected<Operation, std::string> parse_operation(const std::vector<std::string>& words);
+std::expected<Operation, std::string> parse_operation(const std::vector<std::string>& words);
 
 // Options that shape a workload's keys and operations. 0 selects the workload's default.
 struct Shape {
@@ -148,7 +148,7 @@ struct Shape {
 };
 
 // Calls the function `draw` of the user's program (docs/guides/models.md).
-using Draw = std::function<tl::expected<checkers::Value, std::string>(const checkers::List& arguments)>;
+using Draw = std::function<std::expected<checkers::Value, std::string>(const checkers::List& arguments)>;
 
 // The settings that a run passes to its workload.
 struct Load {

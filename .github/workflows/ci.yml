@@ -1,4 +1,4 @@
-# On every change: .ci/run, and the builds with sanitizers and g++. Each week, and for a tag: the whole release check
+# On every change: .ci/run, and the builds with sanitizers and clang. Each week, and for a tag: the whole release check
 # and a build file by file. A tag such as v0.2 also publishes the Debian packages and the tarball as a release.
 name: CI
 
@@ -43,9 +43,10 @@ jobs:
           path: ~/.cache/ccache
           key: ccache-${{ matrix.part }}-${{ github.sha }}
           restore-keys: ccache-${{ matrix.part }}-
-      - uses: mamba-org/setup-micromamba@v2 # for actionlint, and for the databases that Debian lacks
+      - uses: mamba-org/setup-micromamba@v2 # for the toolchain, actionlint, and the databases that Debian lacks
         with:
           init-shell: none
+      - run: cmake/toolchain.sh /usr/local
       - if: matrix.part == 'ci'
         run: .ci/run
       - if: matrix.part == 'includes' # unity builds hide a missing #include

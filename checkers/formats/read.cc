@@ -30,7 +30,7 @@ constexpr Packed kPacked[] = {{"\x1F\x8B", "gzip", "zcat"},          {"\x28\xB5\
                               {"\x04\x22\x4D\x18", "LZ4", "lz4cat"}, {"PK\x03\x04", "zip", "unzip -p"}};
 constexpr std::string_view kJepsenStore = "JEPSEN";
 
-using Reader = tl::expected<PackedHistory, ReadError> (*)(TextInput&, const Reading&);
+using Reader = std::expected<PackedHistory, ReadError> (*)(TextInput&, const Reading&);
 using EventParser = std::optional<ReadError> (*)(HistoryBuilder&, TextInput&, const Reading&);
 using RowParser = std::optional<ReadError> (*)(RowTable&, TextInput&, const GivenReading&, const Reading&);
 
@@ -193,31 +193,31 @@ const Known* format_for(const Reading& how, const GivenReading& given, std::stri
   return known != nullptr ? known : format_for("csv", head);
 }
 
-tl::expected<PackedHistory, ReadError> read_events(EventParser add_events, TextInput& text, const Reading& how,
-                                                   ReadingAccount& account) {
+std::expected<PackedHistory, ReadError> read_events(EventParser add_events, TextInput& text, const Reading& how,
+                                                    ReadingAccount& account) {
   HistoryBuilder builder(how, account.given);
-  if (auto error = add_events(builder, text, how)) return tl::unexpected(std::move(*error));
+  if (auto error = add_events(builder, text, how)) return std::unexpected(std::move(*error));
   account.broken_off = builder.broken_off;
   auto history = builder.finish();
   if (history) apply_flags_to_answers(*history, account);
   return history;
 }
 
-tl::expected<PackedHistory, ReadError> read_table(RowParser add_rows, TextInput& text, const Reading& how,
-                                                  RowAccount& rows) {
+std::expected<PackedHistory, ReadError> read_table(RowParser add_rows, TextInput& text, const Reading& how,
+                                                   RowAccount& rows) {
   const auto table = std::make_shared<RowTable>();
-  if (auto error = add_rows(*table, text, rows.given, how)) return tl::unexpected(std::move(*error));
-  if (table->rows().empty()) return tl::unexpected(ReadError{1, 1, "expected operations, found none"});
+  if (auto error = add_rows(*table, text, rows.given, how)) return std::unexpected(std::move(*error));
+  if (table->rows().empty()) return std::unexpected(ReadError{1, 1, "expected operations, found none"});
   rows.table = table;
-  return read_rows(rows, how).map_error([&](const RowError& error) {
+  return read_rows(rows, how).transform_error([&](const RowError& error) {
     return ReadError{table->rows()[error.row].line, 1, error.reason};
   });
 }
 
-tl::expected<PackedHistory, ReadError> read_format(const Known* known, TextInput& text, const Reading& how,
-                                                   RowAccount& rows) {
+std::expected<PackedHistory, ReadError> read_format(const Known* known, TextInput& text, const Reading& how,
+                                                    RowAccount& rows) {
   const auto refuse = [known](std::string_view flags) {
-    return tl::unexpected(ReadError{1, 1, fmt::format("{} do not apply to the format {}", flags, known->format.name)});
+    return std::unexpected(ReadError{1, 1, fmt::format("{} do not apply to the format {}", flags, known->format.name)});
   };
   if (known == nullptr) return read_events(add_late_log_events, text, how, rows);
   if (known->read != nullptr)
@@ -228,27 +228,27 @@ tl::expected<PackedHistory, ReadError> read_format(const Known* known, TextInput
   return read_events(known->add_events, text, how, rows);
 }
 
-tl::expected<PackedHistory, ReadError> parse_as(const Known* known, TextInput& text, const Reading& how,
-                                                RowAccount& rows) {
+std::expected<PackedHistory, ReadError> parse_as(const Known* known, TextInput& text, const Reading& how,
+                                                 RowAccount& rows) {
   const std::string_view head = text.head();
   if (head.find_first_not_of(kWhitespace) == std::string_view::npos)
-    return tl::unexpected(ReadError{1, 1, "expected a history, found nothing"});
+    return std::unexpected(ReadError{1, 1, "expected a history, found nothing"});
   for (const auto& [magic, name, command] : kPacked) {
     if (head.starts_with(magic))
-      return tl::unexpected(
+      return std::unexpected(
           ReadError{1, 1,
                     fmt::format("this file is compressed with {}: decompress it first, as in {} FILE | harness check -",
                                 name, command)});
   }
   if (head.starts_with(kJepsenStore))
-    return tl::unexpected(
+    return std::unexpected(
         ReadError{1, 1, "this is Jepsen's binary format: pass the history.edn or history.txt from the same folder"});
   if (known == nullptr && head.starts_with('S') && head.find('\0') != std::string_view::npos)
-    return tl::unexpected(
+    return std::unexpected(
         ReadError{1, 1, "this looks like the log of a single Cobra client: pass the folder that contains it"});
   if (head.substr(0, 2).find('\0') != std::string_view::npos && (known == nullptr || known->read != read_dbcop))
-    return tl::unexpected(ReadError{1, 1, kHasZeroBytes});
-  if (known == nullptr && !how.format.empty()) return tl::unexpected(ReadError{1, 1, "unknown format " + how.format});
+    return std::unexpected(ReadError{1, 1, kHasZeroBytes});
+  if (known == nullptr && !how.format.empty()) return std::unexpected(ReadError{1, 1, "unknown format " + how.format});
   auto history = read_format(known, text, how, rows);
   if (history) {
     for (std::string& note : history->rest.notes) note = clipped(std::move(note));
@@ -259,11 +259,11 @@ tl::expected<PackedHistory, ReadError> parse_as(const Known* known, TextInput& t
 }
 
 // To a parser, a stream that has failed looks like a shorter file.
-tl::expected<PackedHistory, ReadError> read_as(const Known* known, TextInput& text, const Reading& how,
-                                               RowAccount& rows) {
+std::expected<PackedHistory, ReadError> read_as(const Known* known, TextInput& text, const Reading& how,
+                                                RowAccount& rows) {
   auto history = parse_as(known, text, how, rows);
   if (text.failure().empty()) return history;
-  return tl::unexpected(ReadError{1, 1, "cannot read it to its end: " + text.failure()});
+  return std::unexpected(ReadError{1, 1, "cannot read it to its end: " + text.failure()});
 }
 
 }  // namespace
@@ -298,14 +298,14 @@ const std::vector<HistoryFormat>& history_formats() {
   return formats;
 }
 
-tl::expected<PackedHistory, ReadError> read_packed_history(std::istream& in, const Reading& how) {
+std::expected<PackedHistory, ReadError> read_packed_history(std::istream& in, const Reading& how) {
   TextInput text(in);
   RowAccount rows;
   return read_as(format_for(how.format, telling_head(text)), text, how, rows);
 }
 
-tl::expected<PackedHistory, std::string> read_named(std::istream& in, const std::string& name, const Reading& how,
-                                                    RowAccount& rows) {
+std::expected<PackedHistory, std::string> read_named(std::istream& in, const std::string& name, const Reading& how,
+                                                     RowAccount& rows) {
   TextInput text(in);
   const Known* known = format_for(how, rows.given, telling_head(text));
   // JSON without an invocation was probably meant to have a line for each operation.
@@ -313,7 +313,7 @@ tl::expected<PackedHistory, std::string> read_named(std::istream& in, const std:
                                                  text.head().find("\"invoke\"") == std::string_view::npos);
   const std::string_view first_line = text.head().substr(0, text.head().find('\n'));
   const bool may_be_csv = known == nullptr && first_line.find_first_of(",;\t| ") != std::string_view::npos;
-  return read_as(known, text, how, rows).map_error([&](const ReadError& error) {
+  return read_as(known, text, how, rows).transform_error([&](const ReadError& error) {
     return fmt::format(
         "{}\nexample of a valid line: {}{}{}", to_string(error, name), unrecognized ? kGoodRow : known->example,
         unrecognized ? "\nif the fields have other names: --field start=NAME --field end=NAME --field operation=NAME"
@@ -347,36 +347,36 @@ static std::optional<ReadError> add_etcd_watches(RowTable& table, std::string_vi
   return std::nullopt;
 }
 
-tl::expected<PackedHistory, std::string> read_etcd_report(const std::vector<ClientFile>& files, const Reading& how,
-                                                          RowAccount& rows) {
+std::expected<PackedHistory, std::string> read_etcd_report(const std::vector<ClientFile>& files, const Reading& how,
+                                                           RowAccount& rows) {
   const auto table = std::make_shared<RowTable>();
   for (const ClientFile& file : files) {
     const size_t folder = file.name.rfind("client-");
     const std::string name = file.name.substr(folder != std::string::npos ? folder : 0);
     table->begin_file(name);
     const auto text = as_utf8(file.bytes);
-    if (!text) return tl::unexpected(file.name + ": " + text.error());
+    if (!text) return std::unexpected(file.name + ": " + text.error());
     uint32_t client = 0;
     std::from_chars(&name[name.find('-') + 1], name.data() + name.size(), client);
     if (const auto error = name.ends_with("watch.json") ? add_etcd_watches(*table, *text, client, how)
                                                         : add_json_rows(*table, *text, rows.given, how))
-      return tl::unexpected(clipped(to_string(*error, file.name)));
+      return std::unexpected(clipped(to_string(*error, file.name)));
   }
   if (table->rows().empty())
-    return tl::unexpected(to_string({1, 1, "expected operations, found none"}, files.at(0).name));
+    return std::unexpected(to_string({1, 1, "expected operations, found none"}, files.at(0).name));
   rows.table = table;
   auto history = read_rows(rows, how);
   if (!history) {
     const auto& [row, reason] = history.error();
-    return tl::unexpected(clipped(to_string({table->rows()[row].line, 1, reason}, table->file_of(row))));
+    return std::unexpected(clipped(to_string({table->rows()[row].line, 1, reason}, table->file_of(row))));
   }
   history->rest.notes.emplace_back("only the clients' operations and watches are checked, not the servers' data");
   return std::move(*history);
 }
 
-tl::expected<History, ReadError> read_history(std::istream& in, const Reading& how) {
+std::expected<History, ReadError> read_history(std::istream& in, const Reading& how) {
   auto packed = read_packed_history(in, how);
-  if (!packed) return tl::unexpected(std::move(packed.error()));
+  if (!packed) return std::unexpected(std::move(packed.error()));
   return unpack(std::move(*packed));
 }
 

@@ -15,16 +15,16 @@
 namespace checkers {
 
 // `rows` comes with what the user has said about the reading. If the file has rows, it gets a table and the rest.
-tl::expected<PackedHistory, std::string> read_named(std::istream& in, const std::string& name, const Reading& how,
-                                                    RowAccount& rows);
+std::expected<PackedHistory, std::string> read_named(std::istream& in, const std::string& name, const Reading& how,
+                                                     RowAccount& rows);
 
 // Histories that have a file for each client.
 struct ClientFile {
   std::string name;
   std::string bytes;
 };
-tl::expected<PackedHistory, std::string> read_etcd_report(const std::vector<ClientFile>& files, const Reading& how,
-                                                          RowAccount& rows);
-tl::expected<PackedHistory, std::string> read_cobra_logs(const std::vector<ClientFile>& files, const Reading& how);
+std::expected<PackedHistory, std::string> read_etcd_report(const std::vector<ClientFile>& files, const Reading& how,
+                                                           RowAccount& rows);
+std::expected<PackedHistory, std::string> read_cobra_logs(const std::vector<ClientFile>& files, const Reading& how);
 
 }  // namespace checkers

@@ -24,7 +24,7 @@ struct SessionTransaction {
 using SessionLogs = std::map<int64_t, std::vector<SessionTransaction>>;
 
 // Makes a history of completions alone. A read of 0 saw the initial value, unless 0 is written to that key.
-tl::expected<PackedHistory, ReadError> history_of_sessions(const SessionLogs& sessions, const Reading& how) {
+std::expected<PackedHistory, ReadError> history_of_sessions(const SessionLogs& sessions, const Reading& how) {
   // The sessions advance side by side. That means nothing, but searches try the order of the history first.
   std::vector<std::tuple<double, int64_t, const SessionTransaction*>> order;
   std::set<std::string> zeroed;
@@ -38,19 +38,19 @@ tl::expected<PackedHistory, ReadError> history_of_sessions(const SessionLogs& se
       }
     }
   }
-  if (order.empty()) return tl::unexpected(ReadError{1, 1, "expected transactions that were executed, found none"});
+  if (order.empty()) return std::unexpected(ReadError{1, 1, "expected transactions that were executed, found none"});
   std::sort(order.begin(), order.end());
   HistoryBuilder builder(HistoryBuilder::Clock::kSeveral);
   ProgressMeter progress(how, "transactions read", order.size());
   for (const auto& [share, session, transaction] : order) {
-    if (!progress.advance()) return tl::unexpected(ReadError{1, 1, "interrupted while it was read"});
+    if (!progress.advance()) return std::unexpected(ReadError{1, 1, "interrupted while it was read"});
     List steps;
     for (const SessionStep& step : transaction->steps) {
       const bool initial = !step.writes && step.value == zero && !zeroed.contains(to_json(step.key));
       steps.push_back(List{step.writes ? writes : reads, step.key, initial ? Value() : step.value});
     }
     Event event{HistoryBuilder::kMissing, Nanos(0), transaction->outcome, session, "txn", "", std::move(steps), {}};
-    if (auto reason = builder.add(std::move(event), 1)) return tl::unexpected(ReadError{1, 1, std::move(*reason)});
+    if (auto reason = builder.add(std::move(event), 1)) return std::unexpected(ReadError{1, 1, std::move(*reason)});
   }
   builder.history.test.isolation = "strong-session-serializable";
   builder.history.notes = {
@@ -91,7 +91,7 @@ struct ByteCursor {
 };
 
 // Five numbers and three strings describe the test. Sessions, transactions and steps follow, each after their count.
-tl::expected<SessionLogs, ReadError> dbcop_bincode(std::string_view bytes) {
+std::expected<SessionLogs, ReadError> dbcop_bincode(std::string_view bytes) {
   ByteCursor in{bytes};
   in.take(40);
   for (int i = 0; i < 3; ++i) in.take(in.number());
@@ -106,7 +106,7 @@ tl::expected<SessionLogs, ReadError> dbcop_bincode(std::string_view bytes) {
       if (!in.flag()) transaction.outcome = EventType::kFail;
     }
   }
-  if (!in.good || in.at < bytes.size()) return tl::unexpected(in.error("dbcop's bincode"));
+  if (!in.good || in.at < bytes.size()) return std::unexpected(in.error("dbcop's bincode"));
   return sessions;
 }
 
@@ -131,17 +131,17 @@ bool read_dbcop_transaction(const Value& written, SessionTransaction& transactio
   return committed.is_bool() && written["events"].is_list();
 }
 
-tl::expected<SessionLogs, ReadError> dbcop_json(std::string_view text) {
+std::expected<SessionLogs, ReadError> dbcop_json(std::string_view text) {
   JsonReader json(text);
   Value whole;
-  if (!json.read(whole) || !json.end()) return tl::unexpected(error_in(text, json.offset(), json.reason()));
+  if (!json.read(whole) || !json.end()) return std::unexpected(error_in(text, json.offset(), json.reason()));
   SessionLogs sessions;
   for (const Value& session : (whole.is_map() ? whole["data"] : whole).list()) {
-    if (!session.is_list()) return tl::unexpected(ReadError{1, 1, "expected a session, found " + to_json(session)});
+    if (!session.is_list()) return std::unexpected(ReadError{1, 1, "expected a session, found " + to_json(session)});
     auto& all = sessions[std::ssize(sessions)];
     for (const Value& written : session.list()) {
       if (!read_dbcop_transaction(written, all.emplace_back()))
-        return tl::unexpected(ReadError{1, 1, "expected a transaction, found " + to_json(written)});
+        return std::unexpected(ReadError{1, 1, "expected a transaction, found " + to_json(written)});
     }
   }
   return sessions;
@@ -160,7 +160,7 @@ bool read_dbcop_step(std::string_view text, JsonReader& in, SessionStep& step) {
 }
 
 // Transactions stand in brackets, followed by ! if they did not commit. Dashes separate the sessions.
-tl::expected<SessionLogs, ReadError> dbcop_text(std::string_view text) {
+std::expected<SessionLogs, ReadError> dbcop_text(std::string_view text) {
   SessionLogs sessions;
   int64_t session = 0;
   for (JsonReader in(text); in.peek() != '\0' || !in.at_end();) {
@@ -172,7 +172,7 @@ tl::expected<SessionLogs, ReadError> dbcop_text(std::string_view text) {
       SessionTransaction& transaction = sessions[session].emplace_back();
       bool good = in.skip('[');
       while (good && !in.skip(']')) good = read_dbcop_step(text, in, transaction.steps.emplace_back());
-      if (!good) return tl::unexpected(error_in(text, in.offset(), "expected a transaction such as [x:=1 y==2 z==?]"));
+      if (!good) return std::unexpected(error_in(text, in.offset(), "expected a transaction such as [x:=1 y==2 z==?]"));
       if (in.skip('!')) transaction.outcome = EventType::kFail;
     }
   }
@@ -225,10 +225,10 @@ std::optional<ReadError> read_cobra_log(std::string_view bytes, std::vector<Sess
 
 bool looks_like_dbcop(std::string_view head) { return dbcop_reader(head) != nullptr; }
 
-tl::expected<PackedHistory, ReadError> read_dbcop(TextInput& in, const Reading& how) {
+std::expected<PackedHistory, ReadError> read_dbcop(TextInput& in, const Reading& how) {
   const auto reader = dbcop_reader(in.head());
   const auto sessions = (reader != nullptr ? reader : dbcop_json)(in.all());
-  if (!sessions) return tl::unexpected(sessions.error());
+  if (!sessions) return std::unexpected(sessions.error());
   return history_of_sessions(*sessions, how);
 }
 
@@ -237,7 +237,7 @@ bool looks_like_plume(std::string_view head) {
   return (in.skip('r') || in.skip('w')) && in.skip('(');
 }
 
-tl::expected<PackedHistory, ReadError> read_plume(TextInput& in, const Reading& how) {
+std::expected<PackedHistory, ReadError> read_plume(TextInput& in, const Reading& how) {
   constexpr int64_t kAborted = -1;
   const std::string text = in.all();
   SessionLogs sessions;
@@ -249,7 +249,7 @@ tl::expected<PackedHistory, ReadError> read_plume(TextInput& in, const Reading& 
     const auto number = [&line](int64_t& out, char then) { return line.integer(out) && line.skip(then); };
     if (!(writes || line.skip('r')) || !line.skip('(') || !number(key, ',') || !number(value, ',') ||
         !number(session, ',') || !number(id, ')') || session < 0)
-      return tl::unexpected(error_in(text, start, "expected r or w, and (KEY,VALUE,SESSION,TRANSACTION)"));
+      return std::unexpected(error_in(text, start, "expected r or w, and (KEY,VALUE,SESSION,TRANSACTION)"));
     if (id == kAborted && !writes) continue;
     auto& all = sessions[session];
     const size_t place = id == kAborted ? all.size() : places.try_emplace({session, id}, all.size()).first->second;
@@ -259,14 +259,14 @@ tl::expected<PackedHistory, ReadError> read_plume(TextInput& in, const Reading& 
   return history_of_sessions(sessions, how);
 }
 
-tl::expected<PackedHistory, std::string> read_cobra_logs(const std::vector<ClientFile>& files, const Reading& how) {
+std::expected<PackedHistory, std::string> read_cobra_logs(const std::vector<ClientFile>& files, const Reading& how) {
   SessionLogs sessions;
   for (const ClientFile& file : files) {
     if (const auto error = read_cobra_log(file.bytes, sessions[std::ssize(sessions)]))
-      return tl::unexpected(to_string(*error, file.name));
+      return std::unexpected(to_string(*error, file.name));
   }
   auto history = history_of_sessions(sessions, how);
-  if (!history) return tl::unexpected(to_string(history.error(), files.at(0).name));
+  if (!history) return std::unexpected(to_string(history.error(), files.at(0).name));
   history->rest.notes.emplace_back(
       "each value is shown as WRITE:HASH, the id of its write and its hash; the hashes of initial values are not "
       "compared");

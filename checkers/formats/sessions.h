@@ -6,8 +6,8 @@
 namespace checkers {
 
 bool looks_like_dbcop(std::string_view head);
-tl::expected<PackedHistory, ReadError> read_dbcop(TextInput& in, const Reading& how);
+std::expected<PackedHistory, ReadError> read_dbcop(TextInput& in, const Reading& how);
 bool looks_like_plume(std::string_view head);
-tl::expected<PackedHistory, ReadError> read_plume(TextInput& in, const Reading& how);
+std::expected<PackedHistory, ReadError> read_plume(TextInput& in, const Reading& how);
 
 }  // namespace checkers

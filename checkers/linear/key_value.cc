@@ -221,11 +221,11 @@ void find_row_counts(KeyValueCalls& calls) {
   }
 }
 
-tl::expected<KeyValueCalls, Obstacle> calls_in(const List& operations, bool with_versions) {
+std::expected<KeyValueCalls, Obstacle> calls_in(const List& operations, bool with_versions) {
   KeyValueCalls calls;
   for (const Value& operation : operations) {
     auto call = key_value_call(operation, with_versions);
-    if (!call) return tl::unexpected(call.error());
+    if (!call) return std::unexpected(call.error());
     calls.push_back(std::move(*call));
   }
   using enum KeyValueVerb;
@@ -234,14 +234,14 @@ tl::expected<KeyValueCalls, Obstacle> calls_in(const List& operations, bool with
   find_row_counts(calls);
   if (all_answering(calls, kAppend, 0) > 0 || all_answering(calls, kAppend, 1) > 1 ||
       all_answering(calls, kAppend, 200) > 1 || all_answering(calls, kDelete, 0) > 0)
-    return tl::unexpected(Obstacle{
+    return std::unexpected(Obstacle{
         Unknown::kOtherData,
         "every append or every delete returns the same number (output value), which may be a status or a count"});
   if (std::string why = why_values_are_unlike(calls); !why.empty())
-    return tl::unexpected(Obstacle{Unknown::kOtherData, why});
+    return std::unexpected(Obstacle{Unknown::kOtherData, why});
   const VersionsAre versions = conventions_of(calls).versions ? meaning_of_versions(calls) : VersionsAre::kCountWrites;
   if (versions == VersionsAre::kUnclear)
-    return tl::unexpected(
+    return std::unexpected(
         Obstacle{Unknown::kOtherData, "the field \"version\" does not seem to count the puts of a key from 0"});
   return versions == VersionsAre::kPartOfValue ? calls_in(operations, false) : calls;
 }

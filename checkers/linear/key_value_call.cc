@@ -65,16 +65,16 @@ bool has_version(const Value& value) {
   return version != nullptr && version->is_int() && part_named(value, " value ") != nullptr;
 }
 
-tl::expected<KeyValueCall, Obstacle> key_value_call(const Value& operation, bool with_versions) {
+std::expected<KeyValueCall, Obstacle> key_value_call(const Value& operation, bool with_versions) {
   using enum KeyValueVerb;
   const Value &input = operation["input"], &output = operation["output"];
   const std::string& f = operation["f"].string();
   const auto ignored = [&f](Unknown kind, const std::string& part, const Value& value, const std::string& field = "") {
-    return tl::unexpected(
+    return std::unexpected(
         Obstacle{kind, Text("the built-in model would ignore the {} of {} (for example {})", part, f, value), field});
   };
   const auto verb = key_value_verb(f);
-  if (!verb) return tl::unexpected(Obstacle{Unknown::kOtherData, "the model has no operation " + f});
+  if (!verb) return std::unexpected(Obstacle{Unknown::kOtherData, "the model has no operation " + f});
   KeyValueCall call{.verb = *verb,
                     .key = operation["key"],
                     .value = verb == kGet ? output : input,

@@ -1,9 +1,9 @@
 // Understands one operation of a key-value store, in the forms that docs/guides/models.md lists.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "checkers/base/spelling.h"
 #include "checkers/value.h"
@@ -32,6 +32,6 @@ bool read_cas(const Value& input, KeyValueCall& call);
 bool has_version(const Value& value);
 
 // `operation` is as a StepModel gets it. The error names the part that would be ignored.
-tl::expected<KeyValueCall, Obstacle> key_value_call(const Value& operation, bool with_versions);
+std::expected<KeyValueCall, Obstacle> key_value_call(const Value& operation, bool with_versions);
 
 }  // namespace checkers

@@ -12,7 +12,7 @@
 
 namespace harness {
 
-tl::expected<FilterCode, std::string> compile_filter(const std::vector<CallRule>& rules, uint32_t otherwise) {
+std::expected<FilterCode, std::string> compile_filter(const std::vector<CallRule>& rules, uint32_t otherwise) {
   const Fd file(::memfd_create("filter", MFD_CLOEXEC));  // libseccomp 2.5 exports only to a file
   if (!file) return errno_error("memfd_create");
   const std::unique_ptr<void, decltype(&seccomp_release)> filter(seccomp_init(otherwise), seccomp_release);

@@ -10,8 +10,8 @@
 #include <seccomp.h>
 
 #include <cstdint>
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 namespace harness {
@@ -25,7 +25,7 @@ using FilterCode = std::vector<sock_filter>;
 
 // Rules have no order, so those with different actions must not overlap. `otherwise` is the action for calls that match
 // no rule, and for those of another architecture. A failure also sets errno.
-tl::expected<FilterCode, std::string> compile_filter(const std::vector<CallRule>& rules, uint32_t otherwise);
+std::expected<FilterCode, std::string> compile_filter(const std::vector<CallRule>& rules, uint32_t otherwise);
 
 // Filters the calling thread and its future descendants, and returns what seccomp(2) does. The caller needs
 // CAP_SYS_ADMIN, or must have set PR_SET_NO_NEW_PRIVS.

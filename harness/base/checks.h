@@ -6,17 +6,17 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <expected>
 #include <initializer_list>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/nearest.h"
 
 namespace harness {
 
-using Checked = tl::expected<void, std::string>;
+using Checked = std::expected<void, std::string>;
 
 inline Checked first_error(std::initializer_list<Checked> checks) {
   for (const Checked& check : checks) {
@@ -27,7 +27,7 @@ inline Checked first_error(std::initializer_list<Checked> checks) {
 
 inline Checked check_word(std::string_view what, std::string_view word, const std::vector<std::string>& words) {
   if (std::find(words.begin(), words.end(), word) != words.end()) return {};
-  return tl::unexpected(fmt::format("unknown {} \"{}\": {}", what, word, choices_for(word, words)));
+  return std::unexpected(fmt::format("unknown {} \"{}\": {}", what, word, choices_for(word, words)));
 }
 
 // Checks that `name` is the name of one of the rows of `table`.
@@ -42,8 +42,8 @@ Checked check_name(std::string_view what, std::string_view name, const Table& ta
 }
 
 inline Checked check_range(std::string_view what, int64_t value, int64_t least, int64_t most) {
-  if (value < least) return tl::unexpected(fmt::format("{0} must be at least {2}, not {1}", what, value, least));
-  if (value > most) return tl::unexpected(fmt::format("{0} must be at most {2}, not {1}", what, value, most));
+  if (value < least) return std::unexpected(fmt::format("{0} must be at least {2}, not {1}", what, value, least));
+  if (value > most) return std::unexpected(fmt::format("{0} must be at most {2}, not {1}", what, value, most));
   return {};
 }
 

@@ -17,7 +17,7 @@ namespace harness {
 namespace {
 
 // Makes a file in memory, which is used instead of a pipe so that writer and reader never block each other.
-tl::expected<Fd, std::string> input_file(const std::string& name, const std::string& content) {
+std::expected<Fd, std::string> input_file(const std::string& name, const std::string& content) {
   Fd file = content.empty() ? open_to_read("/dev/null") : Fd(memfd_create(name.c_str(), MFD_CLOEXEC));
   if (!file) return errno_error("opening the input of " + name);
   size_t written = 0;
@@ -31,7 +31,7 @@ tl::expected<Fd, std::string> input_file(const std::string& name, const std::str
 }
 
 // The program can open this pipe again to write, as /dev/stdout, but not to read.
-tl::expected<PipeEnds, std::string> write_only_pipe() {
+std::expected<PipeEnds, std::string> write_only_pipe() {
   auto pipe = open_pipe();
   if (!pipe) return pipe;
   fcntl(pipe->reader.get(), F_SETFL, O_NONBLOCK);
@@ -41,15 +41,15 @@ tl::expected<PipeEnds, std::string> write_only_pipe() {
 
 }  // namespace
 
-tl::expected<Command, std::string> Command::start(const Options& options) {
+std::expected<Command, std::string> Command::start(const Options& options) {
   const std::string name = options.argv.empty() ? "a command" : std::filesystem::path(options.argv.front()).filename();
   const bool captures = !options.shares_streams;
   const auto input = captures ? input_file(name, options.input) : Fd();
-  if (!input) return tl::make_unexpected(input.error());
+  if (!input) return std::unexpected(input.error());
   auto output = captures ? write_only_pipe() : PipeEnds();
-  if (!output) return tl::make_unexpected(output.error());
+  if (!output) return std::unexpected(output.error());
   auto errors = captures && options.errors_apart ? write_only_pipe() : PipeEnds();
-  if (!errors) return tl::make_unexpected(errors.error());
+  if (!errors) return std::unexpected(errors.error());
   const Subprocess::Options place{.input = input->get(),
                                   .output = output->writer.get(),
                                   .errors = (options.errors_apart ? errors : output)->writer.get(),
@@ -59,7 +59,7 @@ tl::expected<Command, std::string> Command::start(const Options& options) {
   const auto began = std::chrono::steady_clock::now();
   auto process =
       options.function ? Subprocess::start_copy(options.function, place) : Subprocess::start(options.argv, place);
-  if (!process) return tl::make_unexpected(process.error());
+  if (!process) return std::unexpected(process.error());
   Command command(std::move(*process));
   command.name_ = name;
   command.began_ = began;
@@ -109,36 +109,35 @@ Finished Command::wait() {
           .began = began_};
 }
 
-tl::expected<std::string, std::string> Command::finish() {
+std::expected<std::string, std::string> Command::finish() {
   Finished end = wait();
   if (end.exit_code == 0) return std::move(end.output);
   std::string text = end.output + end.errors;
   while (!text.empty() && text.back() == '\n') text.pop_back();
-  return tl::make_unexpected(fmt::format("{} ended with {} {}: {}", name_, end.signal == 0 ? "code" : "signal",
-                                         end.signal == 0 ? end.exit_code : end.signal,
-                                         text.empty() ? "no message" : text));
+  return std::unexpected(fmt::format("{} ended with {} {}: {}", name_, end.signal == 0 ? "code" : "signal",
+                                     end.signal == 0 ? end.exit_code : end.signal, text.empty() ? "no message" : text));
 }
 
-tl::expected<std::string, std::string> run_command(const Command::Options& options) {
+std::expected<std::string, std::string> run_command(const Command::Options& options) {
   auto command = Command::start(options);
-  if (!command) return tl::make_unexpected(command.error());
+  if (!command) return std::unexpected(command.error());
   return command->finish();
 }
 
-tl::expected<Finished, std::string> run_program(const std::vector<std::string>& argv,
-                                                const std::filesystem::path& log) {
+std::expected<Finished, std::string> run_program(const std::vector<std::string>& argv,
+                                                 const std::filesystem::path& log) {
   constexpr std::chrono::milliseconds kLookForSignals{100};  // a signal may go to another thread, and not wake this one
   const Fd file = open_to_append(log.c_str());
   if (!file) return errno_error("cannot write " + log.string());
   auto command = Command::start({.argv = argv, .search_path = true, .errors_apart = true});
-  if (!command) return tl::make_unexpected(command.error());
+  if (!command) return std::unexpected(command.error());
   while (!command->ends_within(kLookForSignals) && !Signals::interrupted()) {
   }
   // Signal only the program, not its children, so that it can shut them down in the right order and clean up.
   if (const auto pid = command->started(); pid && !command->has_ended()) kill(*pid, SIGTERM);
   Finished finished = command->wait();
   (void)!write(file.get(), finished.errors.data(), finished.errors.size());
-  if (Signals::interrupted()) return tl::make_unexpected("interrupted by " + Signals::name());
+  if (Signals::interrupted()) return std::unexpected("interrupted by " + Signals::name());
   return finished;
 }
 

@@ -7,10 +7,10 @@
 
 #include <array>
 #include <chrono>
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/subprocess.h"
@@ -40,9 +40,9 @@ class Command {
     size_t most_bytes = 64 << 20;             // a longer output loses its middle
     bool shares_streams = false;              // it has the standard streams of this process, and nothing is captured
   };
-  static tl::expected<Command, std::string> start(const Options& options);
+  static std::expected<Command, std::string> start(const Options& options);
 
-  tl::expected<pid_t, Subprocess::StartError> started() { return process_.started(); }
+  std::expected<pid_t, Subprocess::StartError> started() { return process_.started(); }
   bool has_ended() { return ends_within({}); }
   bool ends_within(std::chrono::milliseconds limit);
   void kill() { process_.kill(); }
@@ -52,7 +52,7 @@ class Command {
   // Both wait for the command to end; call one of them, once. finish() returns the output if the command succeeded, and
   // otherwise an error that contains it.
   Finished wait();
-  tl::expected<std::string, std::string> finish();
+  std::expected<std::string, std::string> finish();
 
  private:
   struct Capture {
@@ -70,10 +70,11 @@ class Command {
 };
 
 // Starts a command and finishes it.
-tl::expected<std::string, std::string> run_command(const Command::Options& options);
+std::expected<std::string, std::string> run_command(const Command::Options& options);
 
 // For a long-running program, which is searched on PATH. Its standard error is appended to `log` at its end. If signal
 // handling is installed (signals.h), ctrl-C ends the program, and the call returns an error.
-tl::expected<Finished, std::string> run_program(const std::vector<std::string>& argv, const std::filesystem::path& log);
+std::expected<Finished, std::string> run_program(const std::vector<std::string>& argv,
+                                                 const std::filesystem::path& log);
 
 }  // namespace harness

@@ -38,9 +38,9 @@ void allow_reading_except(const Fd& rules, const fs::path& path, const std::vect
   }
 }
 
-tl::expected<void, std::string> restrict_files(const Confinement& confinement) {
+std::expected<void, std::string> restrict_files(const Confinement& confinement) {
   const auto rules = make_landlock_rules(all_file_rights());
-  if (!rules) return tl::unexpected(rules.error());
+  if (!rules) return std::unexpected(rules.error());
   for (const fs::path& path : confinement.readable) allow_reading_except(*rules, path, confinement.hidden);
   for (const char* harmless : {"/proc/self/", "/proc/cpuinfo", "/proc/meminfo", "/sys/devices/system/cpu", "/dev/zero",
                                "/dev/random", "/dev/urandom"}) {
@@ -122,9 +122,9 @@ void allow_private_calls(CallRules& rules) {
 }
 
 // A call that matches no rule fails with ENOSYS, which libraries know how to handle.
-tl::expected<FilterCode, std::string> confining_filter(bool writes) {
+std::expected<FilterCode, std::string> confining_filter(bool writes) {
   if (seccomp_arch_native() != SCMP_ARCH_X86_64 && seccomp_arch_native() != SCMP_ARCH_AARCH64) {
-    return tl::unexpected(std::string("programs can be sandboxed only on x86-64 and ARM64"));
+    return std::unexpected(std::string("programs can be sandboxed only on x86-64 and ARM64"));
   }
   CallRules rules;
   allow_private_calls(rules);
@@ -145,14 +145,14 @@ tl::expected<FilterCode, std::string> confining_filter(bool writes) {
   return compile_filter(rules, SCMP_ACT_ERRNO(ENOSYS));
 }
 
-const tl::expected<FilterCode, std::string>& read_only_filter() {
+const std::expected<FilterCode, std::string>& read_only_filter() {
   static const auto kCode = confining_filter(false);
   return kCode;
 }
 
-tl::expected<void, std::string> restrict_calls(bool writes) {
+std::expected<void, std::string> restrict_calls(bool writes) {
   auto code = writes ? confining_filter(true) : read_only_filter();
-  if (!code) return tl::unexpected(code.error());
+  if (!code) return std::unexpected(code.error());
   for (sock_filter& instruction : *code) {
     if (instruction.k == kOwnId) instruction.k = static_cast<uint32_t>(::getpid());
   }
@@ -181,7 +181,7 @@ std::vector<fs::path> system_folders() {
 
 bool has_landlock() { return landlock_version() >= 1; }
 
-tl::expected<void, std::string> confine(const Confinement& confinement) {
+std::expected<void, std::string> confine(const Confinement& confinement) {
   if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return errno_error("setting PR_SET_NO_NEW_PRIVS");
   if (auto done = has_landlock() ? restrict_files(confinement) : Status(); !done) return done;
   return restrict_calls(confinement.writes_at_home);

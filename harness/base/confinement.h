@@ -8,10 +8,10 @@
 // reading. Side channels, such as the load of the machine, are not blocked.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 namespace harness {
@@ -29,7 +29,7 @@ struct Confinement {
 bool has_landlock();
 
 // Confines the calling process, which must have one thread. The error names what this machine refused.
-tl::expected<void, std::string> confine(const Confinement& confinement);
+std::expected<void, std::string> confine(const Confinement& confinement);
 
 // Does the slow part of confine() in advance. Call it in a process whose many children will confine themselves.
 void prepare_confinement();

@@ -34,19 +34,19 @@ std::string three_digits(double value) {
 
 }  // namespace
 
-tl::expected<milliseconds, std::string> parse_duration(std::string_view text) {
+std::expected<milliseconds, std::string> parse_duration(std::string_view text) {
   double number = 0;
   auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc() || !std::isfinite(number) || number < 0) {
-    return tl::unexpected(fmt::format("\"{}\" is not a duration such as 20s, 500ms or 2m", text));
+    return std::unexpected(fmt::format("\"{}\" is not a duration such as 20s, 500ms or 2m", text));
   }
   std::string_view unit(rest, static_cast<size_t>(text.data() + text.size() - rest));
   double factor = unit_ms(unit);
   if (factor == 0) {
-    return tl::unexpected(fmt::format("\"{}\": unknown unit \"{}\"; use ms, s, m or h", text, unit));
+    return std::unexpected(fmt::format("\"{}\": unknown unit \"{}\"; use ms, s, m or h", text, unit));
   }
   double ms = number * factor;
-  if (ms > kLongestMs) return tl::unexpected(fmt::format("\"{}\" exceeds seven days", text));
+  if (ms > kLongestMs) return std::unexpected(fmt::format("\"{}\" exceeds seven days", text));
   return milliseconds(std::llround(ms));
 }
 

@@ -2,14 +2,14 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 namespace harness {
 
 // Reads "20s", "500ms", "2m", "1h", "1.5s", or plain seconds ("20"), to the millisecond. The error says what is wrong.
-tl::expected<std::chrono::milliseconds, std::string> parse_duration(std::string_view text);
+std::expected<std::chrono::milliseconds, std::string> parse_duration(std::string_view text);
 
 // The shortest form that parse_duration reads back: "2m", "20s", "500ms".
 std::string to_flag(std::chrono::milliseconds duration);

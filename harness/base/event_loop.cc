@@ -124,13 +124,13 @@ std::unique_ptr<Io::Watch> EventLoop::watch(int descriptor, Ready ready, Call ca
   return std::make_unique<CallingEvent>(base(), descriptor, kinds, std::move(call));
 }
 
-tl::expected<Fd, int> EventLoop::connect(const sockaddr_in& address) {
+std::expected<Fd, int> EventLoop::connect(const sockaddr_in& address) {
   Fd socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  if (!socket) return tl::unexpected(errno);
+  if (!socket) return std::unexpected(errno);
   const int on = 1;
   ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);  // requests are small and must not be delayed
   if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 && errno != EINPROGRESS)
-    return tl::unexpected(errno);
+    return std::unexpected(errno);
   return socket;
 }
 
@@ -148,7 +148,7 @@ Io::Started EventLoop::start(const std::vector<std::string>& argv, const Subproc
     return forbid_signals_to_init() && (!options.before_exec || options.before_exec());
   };
   auto process = Subprocess::start(argv, placed);
-  if (!process) return tl::unexpected(process.error());
+  if (!process) return std::unexpected(process.error());
   return std::make_unique<RealProgram>(std::move(*process));
 }
 

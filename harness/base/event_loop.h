@@ -27,7 +27,7 @@ class EventLoop : public Loop, public Io {
 
   Loop& loop() override { return *this; }
   std::unique_ptr<Watch> watch(int descriptor, Ready ready, Call call) override;
-  tl::expected<Fd, int> connect(const sockaddr_in& address) override;
+  std::expected<Fd, int> connect(const sockaddr_in& address) override;
   int connect_error(const Fd& socket) override;
   Started start(const std::vector<std::string>& argv, const Subprocess::Options& options) override;
   // From now on start() runs programs in this enclosure, whose descriptors the caller keeps open.

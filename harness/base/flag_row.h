@@ -11,12 +11,12 @@
 #include <charconv>
 #include <chrono>
 #include <cmath>
+#include <expected>
 #include <functional>
 #include <limits>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <type_traits>
 #include <vector>
 
@@ -34,7 +34,7 @@ struct FlagRow {
   std::string_view help = {};
   // Parses the value that the user typed ("" for a switch), and stores it in the settings. An error names the wrong
   // value and what is allowed.
-  std::function<tl::expected<void, std::string>(Settings&, const std::string&)> read = nullptr;
+  std::function<std::expected<void, std::string>(Settings&, const std::string&)> read = nullptr;
   // Returns the flag's value as a user would type it, or nothing if the flag can be left out. The function is null if
   // the flag does not affect a run.
   std::function<std::optional<std::string>(const Settings&)> write = nullptr;
@@ -49,7 +49,7 @@ struct FlagRow {
 // `write`.
 namespace rows {
 
-using Read = tl::expected<void, std::string>;
+using Read = std::expected<void, std::string>;
 using Written = std::optional<std::string>;
 
 // Binds a flag to a string member. If the string is empty, the flag is omitted from generated commands and schedule
@@ -78,7 +78,7 @@ FlagRow<Settings> number(FlagRow<Settings> row, Number Settings::*member,
     std::string wanted = "a number";
     if constexpr (std::is_integral_v<Number>)
       wanted = fmt::format("a whole number up to {}", std::numeric_limits<Number>::max());
-    return tl::unexpected(fmt::format("--{} \"{}\": expected {}", name, typed, wanted));
+    return std::unexpected(fmt::format("--{} \"{}\": expected {}", name, typed, wanted));
   };
   row.write = [member, unset](const Settings& settings) {
     return settings.*member == unset ? std::nullopt : Written(fmt::format("{}", settings.*member));
@@ -92,7 +92,7 @@ template <typename Settings>
 FlagRow<Settings> duration(FlagRow<Settings> row, std::chrono::milliseconds Settings::*member) {
   row.read = [member, name = row.name](Settings& settings, const std::string& typed) -> Read {
     const auto time = parse_duration(typed);
-    if (!time) return tl::unexpected(fmt::format("--{}: {}", name, time.error()));
+    if (!time) return std::unexpected(fmt::format("--{}: {}", name, time.error()));
     settings.*member = *time;
     return {};
   };
@@ -104,7 +104,7 @@ FlagRow<Settings> duration(FlagRow<Settings> row, std::chrono::milliseconds Sett
 template <typename Settings, NamedEnum Enum>
 FlagRow<Settings> one_of(FlagRow<Settings> row, Enum Settings::*member, std::string_view what) {
   row.read = [member, what](Settings& settings, const std::string& typed) -> Read {
-    return parse_enum<Enum>(what, typed).map([&](Enum value) { settings.*member = value; });
+    return parse_enum<Enum>(what, typed).transform([&](Enum value) { settings.*member = value; });
   };
   row.write = [member](const Settings& settings) { return Written(to_string(settings.*member)); };
   return row;

@@ -4,9 +4,9 @@
 
 #include <netinet/in.h>
 
+#include <expected>
 #include <memory>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/loop.h"
@@ -29,7 +29,7 @@ class Io {
 
   // Begins a TCP connection, whose socket never blocks. When that is ready to write, connect_error() tells the outcome.
   // Errors are values of errno.
-  virtual tl::expected<Fd, int> connect(const sockaddr_in& address) = 0;
+  virtual std::expected<Fd, int> connect(const sockaddr_in& address) = 0;
   virtual int connect_error(const Fd& socket) = 0;
 
   // A program and its descendants, which end with this object.
@@ -40,7 +40,7 @@ class Io {
     virtual std::string why_not_executed() = 0;  // "" if it was
     virtual void wake() {}                       // call it after using one of the program's streams
   };
-  using Started = tl::expected<std::unique_ptr<Program>, std::string>;
+  using Started = std::expected<std::unique_ptr<Program>, std::string>;
   virtual Started start(const std::vector<std::string>& argv, const Subprocess::Options& options) = 0;
 };
 

@@ -25,11 +25,11 @@ std::string complaint(const LineProgram& program, const json& answer, const json
                      abbreviated(request.dump()), why);
 }
 
-tl::expected<json, std::string> ask_json(LineProgram& program, const std::string& request, bool last) {
+std::expected<json, std::string> ask_json(LineProgram& program, const std::string& request, bool last) {
   const auto text = program.exchange(request, last);
-  if (!text) return tl::unexpected(text.error());
+  if (!text) return std::unexpected(text.error());
   const auto refused = [&](const std::string& why) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("{} answered \"{}\" to {}: {}", program.name(), abbreviated(*text), abbreviated(request), why));
   };
   try {

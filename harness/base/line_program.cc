@@ -23,11 +23,11 @@ std::string abbreviated(const std::string& text, size_t bytes) {
   return text.substr(0, bytes) + "…";
 }
 
-tl::expected<std::unique_ptr<LineProgram>, std::string> LineProgram::start(const std::vector<std::string>& argv,
-                                                                           std::chrono::milliseconds timeout,
-                                                                           Options options) {
+std::expected<std::unique_ptr<LineProgram>, std::string> LineProgram::start(const std::vector<std::string>& argv,
+                                                                            std::chrono::milliseconds timeout,
+                                                                            Options options) {
   const auto failed = [&argv](const std::string& why) {
-    return tl::unexpected(fmt::format("cannot start {}: {}", argv[0], why));
+    return std::unexpected(fmt::format("cannot start {}: {}", argv[0], why));
   };
   const Fd nowhere = options.quiet ? open_to_append("/dev/null") : Fd();
   const int errors = options.quiet ? nowhere.get() : options.errors;
@@ -46,24 +46,24 @@ tl::expected<std::unique_ptr<LineProgram>, std::string> LineProgram::start(const
   return program;
 }
 
-tl::expected<std::unique_ptr<LineProgram>, std::string> LineProgram::start(const Starter& starter) {
+std::expected<std::unique_ptr<LineProgram>, std::string> LineProgram::start(const Starter& starter) {
   auto to = open_pipe(), from = open_pipe();
-  if (!to || !from) return tl::unexpected(to ? from.error() : to.error());
+  if (!to || !from) return std::unexpected(to ? from.error() : to.error());
   auto process = starter(to->reader.get(), from->writer.get());
-  if (!process) return tl::unexpected(process.error());
+  if (!process) return std::unexpected(process.error());
   return std::unique_ptr<LineProgram>(
       new LineProgram(std::move(*process), std::move(to->writer), std::move(from->reader)));
 }
 
 // Makes all later requests fail at once. Otherwise a search would wait for the timeout in every case that it tries.
-tl::unexpected<std::string> LineProgram::give_up(const std::string& why) {
+std::unexpected<std::string> LineProgram::give_up(const std::string& why) {
   given_up_ = name() + " " + why;
-  return tl::unexpected(given_up_);
+  return std::unexpected(given_up_);
 }
 
 // Writes the request and reads one line, both within the timeout.
-tl::expected<std::string, std::string> LineProgram::exchange(const std::string& request, bool last) {
-  if (!given_up_.empty()) return tl::unexpected(given_up_);
+std::expected<std::string, std::string> LineProgram::exchange(const std::string& request, bool last) {
+  if (!given_up_.empty()) return std::unexpected(given_up_);
   ProgramTimer timer(process_.subreaper(), timeout_);
   write(request);
   while (true) {

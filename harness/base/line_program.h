@@ -6,10 +6,10 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <functional>
 #include <memory>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/line_channel.h"
@@ -28,30 +28,30 @@ class LineProgram : public LineChannel {
   };
   // argv[0] is searched on PATH. The program and its descendants are killed by the destructor. If an answer takes
   // longer than `timeout` (as ProgramTimer counts), that request and all later ones fail.
-  static tl::expected<std::unique_ptr<LineProgram>, std::string> start(const std::vector<std::string>& argv,
-                                                                       std::chrono::milliseconds timeout,
-                                                                       Options options);
-  static tl::expected<std::unique_ptr<LineProgram>, std::string> start(const std::vector<std::string>& argv,
-                                                                       std::chrono::milliseconds timeout) {
+  static std::expected<std::unique_ptr<LineProgram>, std::string> start(const std::vector<std::string>& argv,
+                                                                        std::chrono::milliseconds timeout,
+                                                                        Options options);
+  static std::expected<std::unique_ptr<LineProgram>, std::string> start(const std::vector<std::string>& argv,
+                                                                        std::chrono::milliseconds timeout) {
     return start(argv, timeout, {});
   }
   // For any other way to start a process: `starter` gets the program's ends of the two pipes.
-  using Starter = std::function<tl::expected<Subprocess, std::string>(int input, int output)>;
-  static tl::expected<std::unique_ptr<LineProgram>, std::string> start(const Starter& starter);
+  using Starter = std::function<std::expected<Subprocess, std::string>(int input, int output)>;
+  static std::expected<std::unique_ptr<LineProgram>, std::string> start(const Starter& starter);
 
   Subprocess& process() { return process_; }
 
   // ---- A request and its answer, for a program that was started with a timeout
 
   // With `last`, the program's input is closed after the request. The error names the program and what it did wrong.
-  tl::expected<std::string, std::string> exchange(const std::string& request, bool last = false);
+  std::expected<std::string, std::string> exchange(const std::string& request, bool last = false);
   const std::string& name() const { return options_.name; }
   bool timed_out() const { return timed_out_; }
 
  private:
   LineProgram(Subprocess process, Fd in, Fd out)
       : LineChannel(std::move(out), std::move(in)), process_(std::move(process)) {}
-  tl::unexpected<std::string> give_up(const std::string& why);
+  std::unexpected<std::string> give_up(const std::string& why);
 
   Subprocess process_;
   std::chrono::milliseconds timeout_{0};

@@ -147,7 +147,7 @@ void answer_moves(const Fd& listener, const fs::path& data, const Fd& others) {
 
 }  // namespace
 
-tl::expected<FilterCode, std::string> compile_move_filter(std::vector<CallRule> also) {
+std::expected<FilterCode, std::string> compile_move_filter(std::vector<CallRule> also) {
   constexpr unsigned kLevelThatCanProceed = 6;  // Linux 5.7
   if (seccomp_api_get() >= kLevelThatCanProceed) {
     for (const MoveCall& each : kMoveCalls) also.push_back({each.number, SCMP_ACT_NOTIFY});

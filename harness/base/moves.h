@@ -23,7 +23,7 @@ inline constexpr char kRefusedMoves[] = ".refused-moves", kInterruptedMove[] = "
 inline constexpr char kLinkToData[] = "/.harness/data";
 
 // Compiles a filter that hands moves, and the calls `also`, to a listener.
-tl::expected<FilterCode, std::string> compile_move_filter(std::vector<CallRule> also = {});
+std::expected<FilterCode, std::string> compile_move_filter(std::vector<CallRule> also = {});
 // Installs such a filter, and returns its listener; a process can have only one. It allocates no memory.
 Fd install_listener(const FilterCode& filter);
 

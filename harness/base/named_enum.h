@@ -6,9 +6,9 @@
 #pragma once
 
 #include <algorithm>
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/checks.h"
@@ -27,9 +27,9 @@ std::string to_string(Enum value) {
 
 // The error calls the value `what`, and lists the names.
 template <NamedEnum Enum>
-tl::expected<Enum, std::string> parse_enum(std::string_view what, std::string_view name) {
+std::expected<Enum, std::string> parse_enum(std::string_view what, std::string_view name) {
   const std::vector<std::string> names = enum_names(Enum{});
-  return check_word(what, name, names).map([&] {
+  return check_word(what, name, names).transform([&] {
     return static_cast<Enum>(std::ranges::find(names, name) - names.begin());
   });
 }

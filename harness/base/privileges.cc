@@ -52,9 +52,9 @@ bool has_apparmor_profile() {
   return profile.find("(enforce)") != std::string::npos;
 }
 
-tl::unexpected<std::string> unusable_namespace(std::string_view step) {
+std::unexpected<std::string> unusable_namespace(std::string_view step) {
   const std::string error = errno_text(step);
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("a user namespace can be created here, but not used ({}). {}, as on Ubuntu since 24.04{}", error,
                   apparmor_restricts() ? "AppArmor forbids it" : "AppArmor may be the cause", apparmor_remedy()));
 }
@@ -92,7 +92,7 @@ void share_all_ids(pid_t child) {
   }
 }
 
-tl::expected<void, std::string> become_root_inside(uid_t user, gid_t group) {
+std::expected<void, std::string> become_root_inside(uid_t user, gid_t group) {
   if (::geteuid() != 0) {  // else share_all_ids() has written the maps
     if (!write_proc("/proc/self/setgroups", "deny") ||
         !write_proc("/proc/self/gid_map", fmt::format("0 {} 1", group))) {
@@ -100,8 +100,8 @@ tl::expected<void, std::string> become_root_inside(uid_t user, gid_t group) {
     }
     if (!write_proc("/proc/self/uid_map", fmt::format("0 {} 1", user))) {
       if (user != 0) return unusable_namespace("mapping its user");
-      return tl::unexpected("root needs the capability SETFCAP for a user namespace; an ordinary user does not" +
-                            container_remedy("--cap-add SETFCAP"));
+      return std::unexpected("root needs the capability SETFCAP for a user namespace; an ordinary user does not" +
+                             container_remedy("--cap-add SETFCAP"));
     }
   }
   // A harmless call that needs a capability.

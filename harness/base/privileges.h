@@ -4,9 +4,9 @@
 
 #include <sys/types.h>
 
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 namespace harness {
 
@@ -22,7 +22,7 @@ void share_all_ids(pid_t child);
 
 // Makes the caller root of the user namespace that it has just entered, and checks that it has root's rights there.
 // `user` and `group` are its ids outside, which will own the files that it creates.
-tl::expected<void, std::string> become_root_inside(uid_t user, gid_t group);
+std::expected<void, std::string> become_root_inside(uid_t user, gid_t group);
 
 // Gives the caller the same ids in the user namespace that it has just entered as it has outside. A failure sets errno.
 bool keep_own_ids(uid_t user, gid_t group);

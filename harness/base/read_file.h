@@ -1,17 +1,17 @@
 // Reads a whole file.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <fstream>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "harness/base/system_calls.h"
 
 namespace harness {
 
 // The error names the file and gives the system's reason.
-inline tl::expected<std::string, std::string> read_file(const std::filesystem::path& file) {
+inline std::expected<std::string, std::string> read_file(const std::filesystem::path& file) {
   std::ifstream in(file, std::ios::binary);
   std::string bytes;
   for (char part[16 << 10]; in.read(part, sizeof part).gcount() > 0;)

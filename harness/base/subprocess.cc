@@ -69,8 +69,8 @@ std::string Subprocess::End::exceeded_limit() const {
                      used_mb, limit_mb);
 }
 
-tl::expected<Subprocess, std::string> Subprocess::start(const std::vector<std::string>& argv, const Options& options) {
-  if (argv.empty()) return tl::make_unexpected("no command to start");
+std::expected<Subprocess, std::string> Subprocess::start(const std::vector<std::string>& argv, const Options& options) {
+  if (argv.empty()) return std::unexpected("no command to start");
   std::vector<std::string> added = options.environment;
   if (const std::string& folder = options.enclosure.temporary_folder; !folder.empty())
     added.insert(added.begin(), "TMPDIR=" + folder);
@@ -80,13 +80,13 @@ tl::expected<Subprocess, std::string> Subprocess::start(const std::vector<std::s
   return start_subreaper(argv.front(), {.options = options, .argv = words.data(), .environment = environment.data()});
 }
 
-tl::expected<Subprocess, std::string> Subprocess::start_copy(const std::function<int()>& function,
-                                                             const Options& options) {
+std::expected<Subprocess, std::string> Subprocess::start_copy(const std::function<int()>& function,
+                                                              const Options& options) {
   std::fflush(nullptr);  // otherwise the forked copy would write the buffered output again
   return start_subreaper("a copy of the harness", {.options = options, .function = &function});
 }
 
-tl::expected<Subprocess, std::string> Subprocess::start_subreaper(std::string name, SubreaperOrders orders) {
+std::expected<Subprocess, std::string> Subprocess::start_subreaper(std::string name, SubreaperOrders orders) {
   int ends[2];
   if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return errno_error("socketpair for " + name);
   Fd ours(ends[0]);
@@ -103,7 +103,7 @@ tl::expected<Subprocess, std::string> Subprocess::start_subreaper(std::string na
   }
   const int error = errno;
   pthread_sigmask(SIG_SETMASK, &orders.signal_mask, nullptr);
-  if (subreaper < 0) return tl::make_unexpected(start_error({.error = error}, name).text);
+  if (subreaper < 0) return std::unexpected(start_error({.error = error}, name).text);
   return Subprocess(std::move(name), subreaper, std::move(ours));
 }
 
@@ -128,14 +128,14 @@ bool Subprocess::receive_report(int flags) {
   if (started_) {
     end_ = end_in(report);
   } else if (report.error != 0) {
-    started_.emplace(tl::make_unexpected(start_error(report, name_)));
+    started_.emplace(std::unexpected(start_error(report, name_)));
   } else {
     started_.emplace(report.program);
   }
   return true;
 }
 
-tl::expected<pid_t, Subprocess::StartError> Subprocess::started() {
+std::expected<pid_t, Subprocess::StartError> Subprocess::started() {
   while (!started_) receive_report(0);
   return *started_;
 }
@@ -185,7 +185,7 @@ size_t Subprocess::signal(int number) {
 
 // Stops the processes repeatedly, until two consecutive listings show the same processes, all stopped. One listing is
 // not enough: a process can fork until it has stopped, and a listing may miss running processes.
-tl::expected<size_t, std::string> Subprocess::pause() {
+std::expected<size_t, std::string> Subprocess::pause() {
   (void)started();
   const auto began = std::chrono::steady_clock::now();
   std::set<pid_t> signalled;
@@ -207,7 +207,7 @@ tl::expected<size_t, std::string> Subprocess::pause() {
       return static_cast<size_t>(std::count_if(all.begin(), all.end(), [&](pid_t p) { return signalled.contains(p); }));
     }
     if (!still && waited > kSignalLimit) {
-      return tl::make_unexpected(
+      return std::unexpected(
           all.empty() ? fmt::format("/proc/{0}/task/{0}/children does not list the processes of {1}", subreaper_, name_)
                       : fmt::format("process {} still runs {} s after SIGSTOP", running, kSignalLimit.count()));
     }

@@ -13,10 +13,10 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/system_calls.h"
@@ -85,10 +85,11 @@ class Subprocess {
 
   // Starts a program in a process group of its own, and does not wait for exec. If exec fails, the new process ends
   // with code 127.
-  static tl::expected<Subprocess, std::string> start(const std::vector<std::string>& argv, const Options& options);
+  static std::expected<Subprocess, std::string> start(const std::vector<std::string>& argv, const Options& options);
   // Calls `function` in a forked copy of this process, which must have one thread. The result of `function` is the
   // copy's exit code; an exception aborts the copy. The copy stays in this process group, and inherits all open files.
-  static tl::expected<Subprocess, std::string> start_copy(const std::function<int()>& function, const Options& options);
+  static std::expected<Subprocess, std::string> start_copy(const std::function<int()>& function,
+                                                           const Options& options);
 
   Subprocess(Subprocess&& other) noexcept;
   Subprocess& operator=(Subprocess&&) = delete;
@@ -99,7 +100,7 @@ class Subprocess {
     std::string text;  // for example "executing /bin/nothing: No such file or directory"
   };
   // Waits for exec, and returns the program's process id.
-  tl::expected<pid_t, StartError> started();
+  std::expected<pid_t, StartError> started();
 
   // Whether the program itself has ended; never waits. Its descendants live on until wait() or kill().
   bool has_ended();
@@ -118,18 +119,18 @@ class Subprocess {
   size_t signal(int number);
   // Stops all processes, and waits until every thread of each is stopped. Returns the number of processes that were not
   // stopped before.
-  tl::expected<size_t, std::string> pause();
+  std::expected<size_t, std::string> pause();
   void resume();
 
  private:
   Subprocess(std::string name, pid_t subreaper, Fd socket);
-  static tl::expected<Subprocess, std::string> start_subreaper(std::string name, SubreaperOrders orders);
+  static std::expected<Subprocess, std::string> start_subreaper(std::string name, SubreaperOrders orders);
   bool receive_report(int flags);
 
   std::string name_;
   pid_t subreaper_;  // the supervising process (subreaper.h); -1 once it and all its descendants have ended
   Fd socket_;
-  std::optional<tl::expected<pid_t, StartError>> started_;
+  std::optional<std::expected<pid_t, StartError>> started_;
   std::optional<End> end_;
 };
 

@@ -31,15 +31,15 @@ Fd::~Fd() {
 
 std::string errno_text(std::string_view what) { return fmt::format("{}: {}", what, std::strerror(errno)); }
 
-tl::unexpected<std::string> errno_error(std::string_view what) { return tl::make_unexpected(errno_text(what)); }
+std::unexpected<std::string> errno_error(std::string_view what) { return std::unexpected(errno_text(what)); }
 
-tl::expected<PipeEnds, std::string> open_pipe() {
+std::expected<PipeEnds, std::string> open_pipe() {
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) return errno_error("pipe");
   return PipeEnds{Fd(ends[0]), Fd(ends[1])};
 }
 
-tl::expected<SocketEnds, std::string> open_socket_pair(int type) {
+std::expected<SocketEnds, std::string> open_socket_pair(int type) {
   int ends[2];
   if (socketpair(AF_UNIX, type | SOCK_CLOEXEC, 0, ends) != 0) return errno_error("socketpair");
   return SocketEnds{Fd(ends[0]), Fd(ends[1])};

@@ -2,14 +2,14 @@
 #pragma once
 
 #include <array>
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <utility>
 
 namespace harness {
 
-using Status = tl::expected<void, std::string>;  // the error says what failed, for people
+using Status = std::expected<void, std::string>;  // the error says what failed, for people
 
 // Owns a file descriptor; -1 is none.
 class Fd {
@@ -31,19 +31,19 @@ class Fd {
 
 // Returns `what` followed by the text for errno, such as "what: No such file or directory".
 std::string errno_text(std::string_view what);
-tl::unexpected<std::string> errno_error(std::string_view what);
+std::unexpected<std::string> errno_error(std::string_view what);
 
 // open_pipe() and the other open_… functions below return descriptors with close-on-exec set.
 struct PipeEnds {
   Fd reader;
   Fd writer;
 };
-tl::expected<PipeEnds, std::string> open_pipe();
+std::expected<PipeEnds, std::string> open_pipe();
 struct SocketEnds {
   Fd ours;
   Fd theirs;
 };
-tl::expected<SocketEnds, std::string> open_socket_pair(int type);  // SOCK_STREAM or SOCK_SEQPACKET
+std::expected<SocketEnds, std::string> open_socket_pair(int type);  // SOCK_STREAM or SOCK_SEQPACKET
 // Blocks SIGTERM, SIGINT and SIGHUP. The result becomes readable when one of them comes.
 Fd open_stop_signals();
 Fd open_to_read(const char* path);

@@ -26,7 +26,7 @@ uint64_t all_file_rights() {
   return (kRefer - 1) | (version >= 2 ? kRefer : 0) | (version >= 3 ? kTruncate : 0);
 }
 
-tl::expected<Fd, std::string> make_landlock_rules(uint64_t handled) {
+std::expected<Fd, std::string> make_landlock_rules(uint64_t handled) {
   Fd rules(static_cast<int>(::syscall(SYS_landlock_create_ruleset, &handled, sizeof handled, 0)));
   if (!rules) return errno_error("Landlock is not available");
   return rules;
@@ -42,11 +42,11 @@ void allow_path(const Fd& rules, const std::filesystem::path& path, uint64_t rig
   ::syscall(SYS_landlock_add_rule, rules.get(), LANDLOCK_RULE_PATH_BENEATH, &rule, 0);
 }
 
-tl::expected<Fd, std::string> make_write_rules(const std::vector<std::filesystem::path>& writable, bool keep_data) {
+std::expected<Fd, std::string> make_write_rules(const std::vector<std::filesystem::path>& writable, bool keep_data) {
   if (keep_data && landlock_version() == 1)
-    return tl::unexpected(std::string("Landlock needs Linux 5.19 to let a store rename its own files"));
+    return std::unexpected(std::string("Landlock needs Linux 5.19 to let a store rename its own files"));
   const uint64_t to_write = all_file_rights() & ~rights_to_read();
-  return make_landlock_rules(to_write).map([&](Fd rules) {
+  return make_landlock_rules(to_write).transform([&](Fd rules) {
     for (const char* harmless :
          {"/dev/null", "/dev/zero", "/dev/full", "/dev/urandom", "/dev/tty", "/dev/ptmx", "/dev/pts", "/proc"})
       allow_path(rules, harmless, to_write);

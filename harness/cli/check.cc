@@ -245,8 +245,9 @@ int check_command(CheckFlags flags, const std::string& junit) {
     print_facts(terminal, {{"report", written ? *flags.report : ""}});
   }
   if (flags.json) print_results(results_of(judgement, rows));
-  if (!junit.empty() && !write_junit(junit, {{name, checkers::to_value(judgement), history.test}}))
-    exit_code = kHarnessFailed;
+  if (!junit.empty()) {
+    if (!write_junit(junit, {{name, checkers::to_value(judgement), history.test}})) exit_code = kHarnessFailed;
+  }
   if (flags.explain) {
     hide_supplied_invocations(history, judgement);
     print_proofs(terminal, judgement, history, rows.table ? &rows : nullptr);

@@ -8,11 +8,11 @@
 //   }
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/loop.h"
@@ -63,7 +63,7 @@ void add_run_flags(CLI::App& app, TypedFlags& typed, const std::function<bool(co
 // If `arguments` contain --schedule FILE, adds the flags that are listed in the file's header. Flags that the user
 // typed take precedence. It refuses flags that are no part of the experiment, shows the programs that the header names,
 // and on a terminal asks before they may run, unless the run is the user's own (own_run.h).
-tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::vector<std::string> arguments);
+std::expected<std::vector<std::string>, std::string> with_schedule_header(std::vector<std::string> arguments);
 
 // Carries out one run with these flags, and returns the run's exit code. `json` gets the text of results.json, if the
 // run produced that file. `typed_command` is for RunSettings.
@@ -74,23 +74,23 @@ ChildResult run_command_in_child(const TypedFlags& flags, bool captured, const s
 TypedFlags as_typed(const std::vector<Flag>& flags);
 
 // Creates the store that --target names. The default is maelstrom if there is a --bin, else dynamo.
-tl::expected<std::unique_ptr<System>, std::string> system_of(const TypedFlags& flags);
+std::expected<std::unique_ptr<System>, std::string> system_of(const TypedFlags& flags);
 
 // The store and the settings that the flags of a run stand for.
 struct RunSetup {
   std::unique_ptr<System> system;
   RunSettings settings;
 };
-tl::expected<RunSetup, std::string> set_up_run(const TypedFlags& flags);
+std::expected<RunSetup, std::string> set_up_run(const TypedFlags& flags);
 
 // Reports bad arguments, with advice that fits the running command, and returns their exit code.
 int refuse_flags(const std::string& why);
 
 // Parses arguments that do not come from this process's command line. The error is CLI11's.
-tl::expected<void, std::string> parse_arguments(CLI::App& app, const std::vector<std::string>& arguments);
+std::expected<void, std::string> parse_arguments(CLI::App& app, const std::vector<std::string>& arguments);
 
 // The flags that replay the schedule in `path`: those of `typed`, and those that with_schedule_header() adds to them.
-tl::expected<TypedFlags, std::string> flags_of_replay(const std::string& path, const TypedFlags& typed);
+std::expected<TypedFlags, std::string> flags_of_replay(const std::string& path, const TypedFlags& typed);
 
 // A command that has a program of its own, harness-NAME, which `harness NAME` starts. That program is a harness with
 // one command more: `return harness_main(argc, argv, began, {"lab", add_lab});`.

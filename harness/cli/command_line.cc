@@ -108,12 +108,12 @@ OtherCommands others_than(const CLI::App& harness, const CLI::App& command) {
 
 int refuse_flags(const std::string& why) { return complain(kBadArguments, for_this_command(why)); }
 
-tl::expected<void, std::string> parse_arguments(CLI::App& app, const std::vector<std::string>& arguments) {
+std::expected<void, std::string> parse_arguments(CLI::App& app, const std::vector<std::string>& arguments) {
   std::vector<std::string> backwards(arguments.rbegin(), arguments.rend());  // CLI11 reads from the back
   try {
     app.parse(backwards);
   } catch (const CLI::Error& error) {
-    return tl::unexpected(std::string(error.what()));
+    return std::unexpected(std::string(error.what()));
   }
   return {};
 }

@@ -63,8 +63,8 @@ bool runs_to_its_end(const std::string& name, const ComposeJson& all) {
   });
 }
 
-tl::expected<TargetDraft::Words, std::string> services_of_commonest_image(const ComposeJson& all,
-                                                                          const TargetDraft::Words& profiles) {
+std::expected<TargetDraft::Words, std::string> services_of_commonest_image(const ComposeJson& all,
+                                                                           const TargetDraft::Words& profiles) {
   struct Group {
     TargetDraft::Words started;
     size_t containers = 0, containers_in_profiles = 0;
@@ -79,17 +79,17 @@ tl::expected<TargetDraft::Words, std::string> services_of_commonest_image(const 
     if (!profile.empty()) group.profile = profile;
     (profile.empty() ? group.containers : group.containers_in_profiles) += replicas_of(each.value());
   }
-  if (by_origin.empty()) return tl::unexpected(std::string("it starts no service"));
+  if (by_origin.empty()) return std::unexpected(std::string("it starts no service"));
   const auto size = [](const auto& each) { return each.second.containers; };
   const Group& largest = std::ranges::max_element(by_origin, {}, size)->second;
   for (const auto& [origin, group] : by_origin) {
     if (group.containers == 0 && group.containers_in_profiles >= largest.containers) {
-      return tl::unexpected(fmt::format(
+      return std::unexpected(fmt::format(
           "the nodes may be in the profile {0}: give --profile {0}, or name the nodes with --services", group.profile));
     }
   }
   if (std::ranges::count(by_origin, largest.containers, size) == 1) return largest.started;
-  return tl::unexpected(std::string("several images have as many services: name the nodes with --services"));
+  return std::unexpected(std::string("several images have as many services: name the nodes with --services"));
 }
 
 TargetDraft::Words health_check_of(const ComposeJson& service) {
@@ -184,8 +184,8 @@ void mark_shared_mounts(std::vector<ComposedCluster::Service>& services) {
   }
 }
 
-tl::expected<ComposedCluster, std::string> cluster_of_services(const ComposeJson& project,
-                                                               const TargetDraft::Words& chosen, bool has_image) {
+std::expected<ComposedCluster, std::string> cluster_of_services(const ComposeJson& project,
+                                                                const TargetDraft::Words& chosen, bool has_image) {
   const ComposeJson& all = project.at("services");
   ComposedCluster cluster;
   TargetDraft& draft = cluster.draft;
@@ -193,17 +193,17 @@ tl::expected<ComposedCluster, std::string> cluster_of_services(const ComposeJson
   draft.image = compose_text(first, "image");
   draft.user = compose_text(first, "user");
   for (const std::string& name : chosen) {
-    if (!all.contains(name)) return tl::unexpected(fmt::format("it has no service {}: correct --services", name));
+    if (!all.contains(name)) return std::unexpected(fmt::format("it has no service {}: correct --services", name));
     const ComposeJson& service = all[name];
     if (!has_image && draft.image.empty())
-      return tl::unexpected(fmt::format("{} has no image yet: build it, and name the result with --image", name));
+      return std::unexpected(fmt::format("{} has no image yet: build it, and name the result with --image", name));
     if (!has_image && origin_of(service, all) != origin_of(first, all)) {
-      return tl::unexpected(
+      return std::unexpected(
           fmt::format("all nodes must run the same image, but {} does not: correct --services, or give --image", name));
     }
     const size_t replicas = replicas_of(service);
     if (replicas == 0 || draft.nodes.size() + replicas > static_cast<size_t>(kMaxTargetNodes))
-      return tl::unexpected(
+      return std::unexpected(
           fmt::format("{} has {} replicas, but a cluster has 1 to {} nodes", name, replicas, kMaxTargetNodes));
     for (size_t replica = 1; replica <= replicas; ++replica) {
       const std::string container = fmt::format("{}-{}-{}", project.value("name", "project"), name, replica);
@@ -222,7 +222,7 @@ tl::expected<ComposedCluster, std::string> cluster_of_services(const ComposeJson
 
 }  // namespace
 
-tl::expected<ComposedCluster, std::string> read_compose_file(const std::string& file, const ComposeChoice& choice) {
+std::expected<ComposedCluster, std::string> read_compose_file(const std::string& file, const ComposeChoice& choice) {
   TargetDraft::Words profiles = choice.profiles;
   if (const char* usual = std::getenv("COMPOSE_PROFILES"); usual != nullptr && profiles.empty())
     profiles = comma_list(usual);
@@ -230,20 +230,20 @@ tl::expected<ComposedCluster, std::string> read_compose_file(const std::string& 
     // Compose prints only the services that would start. But the others may be the nodes, or may be unusable here.
     auto printed = compose_config(file, {"*"});
     if (!printed) printed = compose_config(file, profiles);
-    if (!printed) return tl::unexpected(printed.error());
+    if (!printed) return std::unexpected(printed.error());
     const ComposeJson& project = *printed;
     const ComposeJson& all = project.at("services");
     auto cluster =
         (choice.services.empty() ? services_of_commonest_image(all, profiles) : choice.services)
             .and_then([&](const auto& chosen) { return cluster_of_services(project, chosen, choice.has_image); });
-    if (!cluster) return tl::unexpected(file + ": " + cluster.error());
+    if (!cluster) return std::unexpected(file + ": " + cluster.error());
     std::set<std::string> chosen;
     for (const ComposedCluster::Service& service : cluster->services) chosen.insert(service.name);
     if (choice.services.empty() && chosen.size() < all.size())
       cluster->guess = "the nodes are the most services that share one image; name others with --services";
     return cluster;
   } catch (const ComposeJson::exception& error) {
-    return tl::unexpected(fmt::format("{}: Compose printed something unexpected: {}", file, error.what()));
+    return std::unexpected(fmt::format("{}: Compose printed something unexpected: {}", file, error.what()));
   }
 }
 

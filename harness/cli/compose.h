@@ -1,8 +1,8 @@
 // Drafts a target file from a compose file, which Compose itself parses.
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/cli/target_draft.h"
@@ -32,6 +32,6 @@ struct ComposeChoice {
   std::vector<std::string> profiles;
   bool has_image = false;  // the user replaces the image of the nodes
 };
-tl::expected<ComposedCluster, std::string> read_compose_file(const std::string& file, const ComposeChoice& choice);
+std::expected<ComposedCluster, std::string> read_compose_file(const std::string& file, const ComposeChoice& choice);
 
 }  // namespace harness

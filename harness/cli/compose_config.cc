@@ -30,17 +30,17 @@ std::string marker_of(const std::string& name) { return kMarkerBegin + name + kM
 struct ComposeCommand {
   std::vector<std::string> argv;  // up to `config`
 
-  tl::expected<ComposeJson, std::string> config(const VariableNames& masked, const std::string& flag = "",
-                                                std::string* warnings = nullptr) const {
+  std::expected<ComposeJson, std::string> config(const VariableNames& masked, const std::string& flag = "",
+                                                 std::string* warnings = nullptr) const {
     std::vector<std::string> words = {"/usr/bin/env"};
     for (const std::string& name : masked) words.push_back(name + "=" + marker_of(name));
     words.insert(words.end(), argv.begin(), argv.end());
     words.insert(words.end(), {"config", "--format", "json"});
     if (!flag.empty()) words.push_back(flag);
     auto command = Command::start({.argv = words, .errors_apart = true});
-    if (!command) return tl::unexpected(command.error());
+    if (!command) return std::unexpected(command.error());
     const Finished end = command->wait();
-    if (end.exit_code != 0) return tl::unexpected(end.errors.substr(0, end.errors.find_last_not_of('\n') + 1));
+    if (end.exit_code != 0) return std::unexpected(end.errors.substr(0, end.errors.find_last_not_of('\n') + 1));
     if (warnings != nullptr) *warnings = end.errors;
     return ComposeJson::parse(replaced(end.output, "$$", "$"));  // Compose prints a compose file, in which $ is escaped
   }
@@ -98,22 +98,22 @@ void mask_variables(ComposeJson& project, const ComposeJson& written, const Comp
 
 }  // namespace
 
-tl::expected<ComposeJson, std::string> compose_config(const std::string& file,
-                                                      const std::vector<std::string>& profiles) {
-  if (const auto readable = read_file(file); !readable) return tl::unexpected(readable.error());
+std::expected<ComposeJson, std::string> compose_config(const std::string& file,
+                                                       const std::vector<std::string>& profiles) {
+  if (const auto readable = read_file(file); !readable) return std::unexpected(readable.error());
   const std::filesystem::path path = absolute(std::filesystem::path(file));
   ComposeCommand compose{{find_program("docker-compose")}};
   if (compose.argv[0].empty()) compose.argv = {find_program("docker"), "compose"};
   constexpr char kRemedy[] = "install Docker Compose 2 or later (conda-forge's package is docker-compose)";
   if (compose.argv[0].empty())
-    return tl::unexpected(fmt::format("neither docker-compose nor docker is on PATH: {}", kRemedy));
+    return std::unexpected(fmt::format("neither docker-compose nor docker is on PATH: {}", kRemedy));
   compose.argv.insert(compose.argv.end(), {"--file", path});
   for (const std::string& profile : profiles) compose.argv.insert(compose.argv.end(), {"--profile", profile});
   std::string warnings;  // such as variables that are not set
   auto project = compose.config({}, "", &warnings);
   const auto written = project ? compose.config({}, "--no-interpolate") : project;
   if (!written) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("Compose cannot read {}. Correct the file, or {}:\n{}", file, kRemedy, written.error()));
   }
   fmt::print(stderr, "{}", defused(warnings));

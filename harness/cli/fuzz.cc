@@ -49,7 +49,7 @@ Checked take_duration(TypedFlags& flags, const char* name, auto& into) {
   const std::string text = take_flag(flags, name).value_or("");
   if (text.empty()) return {};
   const auto duration = parse_duration(text);
-  if (!duration) return tl::unexpected(fmt::format("--{}: {}", name, duration.error()));
+  if (!duration) return std::unexpected(fmt::format("--{}: {}", name, duration.error()));
   into = *duration;
   return {};
 }
@@ -69,7 +69,7 @@ Checked follow_test(SwarmFrame& frame, std::vector<std::string>& notes) {
   typed["nemesis"] = "pause";  // --nemesis-interval is translated only beside a nemesis
   if (frame.time_limit) typed["time-limit"] = to_flag(*frame.time_limit);
   const auto test = test_as_run(typed);
-  if (!test) return tl::unexpected(test.error());
+  if (!test) return std::unexpected(test.error());
   const TypedFlags& run = test->flags;
   const auto adopt = [&](const char* name) { return run.contains(name) && flags.emplace(name, run.at(name)).second; };
   for (const auto& [flag, why] : test->ignored) {
@@ -113,18 +113,18 @@ Checked check_frame(const SwarmFrame& frame, const SearchStrategy& strategy) {
     return {};
   }
   auto sample = strategy.sample(frame, {{"sim", ""}, {"seed", "0"}, {"bin", command_of(frame.program)}});
-  if (!sample) return tl::unexpected(sample.error());
+  if (!sample) return std::unexpected(sample.error());
   sample->cluster.spares = spares_needed(*sample);
   if (auto valid = validate(*sample, strategy.system()); !valid) return valid;
   sample->nemesis_interval = kShortestInterval;
   if (auto schedule = nemesis::draw_schedule(nemesis_settings(*sample)); !schedule)
-    return tl::unexpected(schedule.error());
+    return std::unexpected(schedule.error());
   if (can_draw_swarm(frame, strategy)) return {};
-  return tl::unexpected(
+  return std::unexpected(
       std::string("no fault can be scheduled with these flags: try a longer --time-limit, or more nodes"));
 }
 
-tl::expected<SwarmFrame, std::string> frame_of(TypedFlags flags, std::vector<std::string>& notes) {
+std::expected<SwarmFrame, std::string> frame_of(TypedFlags flags, std::vector<std::string>& notes) {
   SwarmFrame frame;
   const auto take = [&flags](const char* name) { return take_flag(flags, name).value_or(""); };
   frame.target = take("target");
@@ -139,29 +139,29 @@ tl::expected<SwarmFrame, std::string> frame_of(TypedFlags flags, std::vector<std
     frame.beside_all = std::exchange(frame.nemeses, {});
   if (const std::string name = take("mode"); !name.empty()) {
     const auto mode = parse_enum<Mode>("mode", name);
-    if (!mode) return tl::unexpected(mode.error());
+    if (!mode) return std::unexpected(mode.error());
     frame.mode = *mode;
     if (*mode == Mode::kLin && frame.workload.empty() && frame.program.empty()) frame.workload = "register";
   }
-  if (auto taken = take_duration(flags, "time-limit", frame.time_limit); !taken) return tl::unexpected(taken.error());
+  if (auto taken = take_duration(flags, "time-limit", frame.time_limit); !taken) return std::unexpected(taken.error());
   frame.flags = std::move(flags);
   if (frame.program.empty()) {
     if (!frame.flags.contains("storage")) return frame;
-    return tl::unexpected(
+    return std::unexpected(
         std::string("a search takes --storage only with --bin; for other stores it chooses the storage itself"));
   }
-  if (!frame.workloads.empty()) return tl::unexpected(std::string("a search with --bin takes only one workload"));
-  return follow_test(frame, notes).map([&frame] { return frame; });
+  if (!frame.workloads.empty()) return std::unexpected(std::string("a search with --bin takes only one workload"));
+  return follow_test(frame, notes).transform([&frame] { return frame; });
 }
 
 // `typed` has the flags of kOfSeeds.
-tl::expected<FuzzSetup, std::string> setup_of(TypedFlags typed) {
+std::expected<FuzzSetup, std::string> setup_of(TypedFlags typed) {
   FuzzSetup setup;
   for (const char* name : {"target", "bin", "workload", "nemesis", "mode", "bug", "mend", "time-limit"}) {
     if (typed.contains(name) && typed.at(name).empty()) typed.erase(name);
   }
   auto system = system_of(typed);
-  if (!system) return tl::unexpected(system.error());
+  if (!system) return std::unexpected(system.error());
   setup.system = std::move(*system);
   setup.strategy = search_strategy(*setup.system);
 
@@ -181,8 +181,8 @@ tl::expected<FuzzSetup, std::string> setup_of(TypedFlags typed) {
   setup.settings.independent = take_flag(typed, "independent").has_value();
   setup.settings.shrink_time = setup.strategy->shrink_time();
   auto frame = frame_of(std::move(typed), setup.notes);
-  if (!frame) return tl::unexpected(frame.error());
-  if (auto fits = check_frame(*frame, *setup.strategy); !fits) return tl::unexpected(fits.error());
+  if (!frame) return std::unexpected(frame.error());
+  if (auto fits = check_frame(*frame, *setup.strategy); !fits) return std::unexpected(fits.error());
   setup.settings.frame = std::move(*frame);
   return setup;
 }
@@ -196,10 +196,10 @@ Checked read_search_flags(TypedFlags flags, CampaignSettings& settings) {
   if (settings.jobs == 0) settings.jobs = static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
   settings.first_only = settings.first_class_only = flags.contains("first-only");
   const auto from = parse_origin(flags["from"]);
-  if (!from) return tl::unexpected("--from: " + defused(from.error()));
+  if (!from) return std::unexpected("--from: " + defused(from.error()));
   settings.from = *from;
   const auto known = KnownFindings::read(flags["known"]);
-  if (!known) return tl::unexpected(known.error());
+  if (!known) return std::unexpected(known.error());
   settings.known = *known;
   RunSettings first;
   const Checked read = read_flags({{"seed", flags["seed"]}}, first);
@@ -367,19 +367,19 @@ int fuzz_command(const TypedFlags& of_seeds, TypedFlags of_search) {
 
 }  // namespace
 
-tl::expected<FuzzSetup, std::string> fuzz_setup_of(const std::vector<std::string>& arguments) {
+std::expected<FuzzSetup, std::string> fuzz_setup_of(const std::vector<std::string>& arguments) {
   TypedFlags flags;
   CLI::App app;
   app.set_help_flag();
   add_flags(app, kOfSeeds, flags);
   if (auto parsed = parse_arguments(app, in_own_spelling(app, arguments)); !parsed)
-    return tl::unexpected(parsed.error());
+    return std::unexpected(parsed.error());
   return setup_of(flags);
 }
 
-tl::expected<void, std::string> create_search_directory(const std::string& store, CampaignSettings& settings) {
+std::expected<void, std::string> create_search_directory(const std::string& store, CampaignSettings& settings) {
   const auto directory = create_other_directory(store, kSearchesFolder);
-  if (!directory) return tl::unexpected("--store: " + directory.error());
+  if (!directory) return std::unexpected("--store: " + directory.error());
   settings.directory = *directory;
   const SwarmFrame& frame = settings.frame;
   std::vector<Flag> own{{"bin", command_of(frame.program)}, {"target", frame.target}, {"mend", frame.plugin_file}};

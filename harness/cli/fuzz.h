@@ -1,9 +1,9 @@
 // Declarations shared by `harness fuzz` and its subcommands `merge` and `recheck`.
 #pragma once
 
+#include <expected>
 #include <memory>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/cli/command.h"
@@ -21,10 +21,10 @@ struct FuzzSetup {
 };
 
 // Parses `arguments` as flags of `harness fuzz`. Accepts only the flags that configure each seed's run.
-tl::expected<FuzzSetup, std::string> fuzz_setup_of(const std::vector<std::string>& arguments);
+std::expected<FuzzSetup, std::string> fuzz_setup_of(const std::vector<std::string>& arguments);
 
 // Creates the folder for the findings in the results folder `store`, and puts it into `settings`.
-tl::expected<void, std::string> create_search_directory(const std::string& store, CampaignSettings& settings);
+std::expected<void, std::string> create_search_directory(const std::string& store, CampaignSettings& settings);
 
 // Makes a subcommand refuse flags that stand before its name, which it would ignore.
 CarryOut with_own_flags_only(const CLI::App& app, CarryOut carry_out);

@@ -38,11 +38,11 @@ struct MergeFlags {
 // Returns the arguments for rerunning the failing seeds, or an error if they cannot be run here. The values of --bin,
 // --target and --plugin come from the command line, never from the result file. That file is not trusted to name a
 // program to execute, and its paths may be those of another machine.
-tl::expected<std::vector<std::string>, std::string> arguments_to_shrink(const SearchTask& task,
-                                                                        const MergeFlags& flags) {
+std::expected<std::vector<std::string>, std::string> arguments_to_shrink(const SearchTask& task,
+                                                                         const MergeFlags& flags) {
   if (task.harness_version != program_version()) {
-    return tl::unexpected(fmt::format("the search was made with version {} of the harness, but this is version {}",
-                                      task.harness_version, program_version()));
+    return std::unexpected(fmt::format("the search was made with version {} of the harness, but this is version {}",
+                                       task.harness_version, program_version()));
   }
   std::vector<std::string> arguments = task.arguments;
   for (size_t i = 0; i < arguments.size(); ++i) {
@@ -51,7 +51,7 @@ tl::expected<std::vector<std::string>, std::string> arguments_to_shrink(const Se
                              (arguments[i + 1] == "maelstrom" || arguments[i + 1] == "dynamo");
     if (flag != "--bin" && flag != "--plugin" && flag != "--mend" && (flag != "--target" || is_built_in)) continue;
     const std::string& typed = flag == "--bin" ? flags.program : flag == "--target" ? flags.target : flags.plugin_file;
-    if (typed.empty()) return tl::unexpected(fmt::format("the search ran with {0}; pass {0} to fuzz merge too", flag));
+    if (typed.empty()) return std::unexpected(fmt::format("the search ran with {0}; pass {0} to fuzz merge too", flag));
     if (flag != arguments[i]) {
       arguments[i] = fmt::format("{}={}", flag, typed);
     } else if (++i < arguments.size()) {
@@ -63,10 +63,10 @@ tl::expected<std::vector<std::string>, std::string> arguments_to_shrink(const Se
 
 // Shrinks one failure of each failure class. If that is not possible, the reason is stored with the class. Returns an
 // error only if a flag is wrong.
-tl::expected<void, std::string> shrink_merged(CampaignState& state, const SearchFile& search, const MergeFlags& flags,
-                                              Terminal& terminal) {
+std::expected<void, std::string> shrink_merged(CampaignState& state, const SearchFile& search, const MergeFlags& flags,
+                                               Terminal& terminal) {
   const auto time = parse_duration(flags.shrink_time);
-  if (!time && !flags.shrink_time.empty()) return tl::unexpected("--shrink-time: " + time.error());
+  if (!time && !flags.shrink_time.empty()) return std::unexpected("--shrink-time: " + time.error());
   if (state.found.empty() || time == Millis(0)) return {};
   const auto arguments = arguments_to_shrink(search.task, flags);
   if (!arguments) {
@@ -76,7 +76,7 @@ tl::expected<void, std::string> shrink_merged(CampaignState& state, const Search
     return {};
   }
   auto setup = fuzz_setup_of(*arguments);
-  if (!setup) return tl::unexpected(defused(fmt::format("the flags in {}: {}", shown(search.path), setup.error())));
+  if (!setup) return std::unexpected(defused(fmt::format("the flags in {}: {}", shown(search.path), setup.error())));
   if (auto created = create_search_directory(flags.store, setup->settings); !created) return created;
   if (time) setup->settings.shrink_time = *time;
   setup->settings.frame.pace = setup->strategy->pace(setup->settings.frame);

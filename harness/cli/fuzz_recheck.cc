@@ -64,11 +64,11 @@ void collect_findings(const std::filesystem::path& path, const std::string& know
   }
 }
 
-tl::expected<RecheckTask, std::string> recheck_task(const std::filesystem::path& path, const TypedFlags& typed) {
+std::expected<RecheckTask, std::string> recheck_task(const std::filesystem::path& path, const TypedFlags& typed) {
   const auto flags = flags_of_replay(path, typed);
-  if (!flags) return tl::unexpected(flags.error());
+  if (!flags) return std::unexpected(flags.error());
   auto setup = set_up_run(*flags);
-  if (!setup) return tl::unexpected(fmt::format("{}: {}", path.string(), setup.error()));
+  if (!setup) return std::unexpected(fmt::format("{}: {}", path.string(), setup.error()));
   const checkers::Value results = recorded_results(path);
   std::vector<FailureClass> failures = classes_of(checkers::stored_judgement(results));
   std::ranges::stable_partition(
@@ -76,11 +76,11 @@ tl::expected<RecheckTask, std::string> recheck_task(const std::filesystem::path&
   return RecheckTask{path, std::move(setup->system), {setup->settings, failures}};
 }
 
-tl::expected<std::vector<RecheckTask>, std::string> recheck_tasks(const RecheckFlags& flags) {
+std::expected<std::vector<RecheckTask>, std::string> recheck_tasks(const RecheckFlags& flags) {
   std::set<std::filesystem::path> paths;
   for (const std::string& path : flags.paths) collect_findings(path, flags.known, paths);
   if (paths.empty())
-    return tl::unexpected(
+    return std::unexpected(
         std::string("no finding was found: pass the folders that harness fuzz has left, or schedules"));
   TypedFlags typed = flags.code;
   typed["sim"] = "";
@@ -89,7 +89,7 @@ tl::expected<std::vector<RecheckTask>, std::string> recheck_tasks(const RecheckF
   std::vector<RecheckTask> tasks;
   for (const std::filesystem::path& path : paths) {
     auto task = recheck_task(path, typed);
-    if (!task) return tl::unexpected(task.error());
+    if (!task) return std::unexpected(task.error());
     tasks.push_back(std::move(*task));
   }
   return tasks;

@@ -91,13 +91,13 @@ std::vector<Variant> modes_of(const System& system) {
   return all;
 }
 
-tl::expected<Played, RunError> play_on_real_nodes(const TypedFlags& flags, const RunSettings& /*settings*/,
-                                                  const System& /*system*/) {
+std::expected<Played, RunError> play_on_real_nodes(const TypedFlags& flags, const RunSettings& /*settings*/,
+                                                   const System& /*system*/) {
   TypedFlags typed = flags;
   typed["json"] = "";  // all text for people then goes to standard error
   const ChildResult run = run_command_in_child(typed, /*captured=*/true);
   if (run.end != ChildResult::End::kVerdict)
-    return tl::unexpected(RunError{kHarnessFailed, "a run failed:" + run.errors});
+    return std::unexpected(RunError{kHarnessFailed, "a run failed:" + run.errors});
   return judge_stored_run(run.results["run"]["directory"].string());
 }
 
@@ -106,7 +106,7 @@ struct MatrixPlan {
   std::vector<Variant> rows;
   std::vector<Flag> flags;  // of every run
   std::string_view place;
-  tl::expected<Played, RunError> (*play)(const TypedFlags&, const RunSettings&, const System&);
+  std::expected<Played, RunError> (*play)(const TypedFlags&, const RunSettings&, const System&);
 };
 
 MatrixPlan plan_of_matrix(const MatrixFlags& flags, const System& system) {
@@ -136,17 +136,17 @@ struct Cell {
   std::string refused;  // why the mode cannot be run under the nemesis; empty if it can
 };
 
-tl::expected<RunSettings, std::string> settings_with(const TypedFlags& typed, const System& system) {
+std::expected<RunSettings, std::string> settings_with(const TypedFlags& typed, const System& system) {
   auto settings = settings_of(typed, system);
   if (!settings) return settings;
   auto drawn = nemesis::draw_schedule(nemesis_settings(*settings));
-  if (!drawn) return tl::unexpected(drawn.error());
+  if (!drawn) return std::unexpected(drawn.error());
   return settings;
 }
 
 // Runs the seeds of one mode under one nemesis, while there is time. Returns an error only if the harness itself fails.
-tl::expected<Cell, std::string> cell_of(TypedFlags typed, const MatrixFlags& flags, const MatrixPlan& plan,
-                                        const System& system) {
+std::expected<Cell, std::string> cell_of(TypedFlags typed, const MatrixFlags& flags, const MatrixPlan& plan,
+                                         const System& system) {
   Cell cell;
   for (; cell.runs < flags.seeds && SteadyClock::now() < flags.deadline; ++cell.runs) {
     const uint64_t seed = flags.seed + static_cast<uint64_t>(cell.runs);
@@ -157,7 +157,7 @@ tl::expected<Cell, std::string> cell_of(TypedFlags typed, const MatrixFlags& fla
       return cell;
     }
     auto played = plan.play(typed, *settings, system);
-    if (!played) return tl::unexpected(played.error().message);
+    if (!played) return std::unexpected(played.error().message);
     cell.judged += played->judgement.verdict != checkers::Verdict::kUnknown;
     cell.counts += count_anomalies(*played, *settings);
     if (cell.broken.empty() && settings->cluster.dynamo.bug.empty() && !played->failures.empty())

@@ -30,7 +30,7 @@ constexpr const char* kPlacementTimeIsUp = "the time is up";
 Placement until(std::chrono::steady_clock::time_point deadline, Placement placement) {
   return [deadline, placement = std::move(placement)](const Names& members, const Names& keys) {
     return std::chrono::steady_clock::now() < deadline ? placement(members, keys)
-                                                       : tl::unexpected<std::string>(kPlacementTimeIsUp);
+                                                       : std::unexpected<std::string>(kPlacementTimeIsUp);
   };
 }
 

@@ -73,8 +73,8 @@ std::string difference_when_repeated(const RunSettings& settings, const System& 
 }
 
 // Runs the test. If the programs cannot run on virtual time, reruns it in real time, provided the settings allow that.
-tl::expected<RunResult, RunError> run_with_fallback(const RunSettings& settings, const System& system,
-                                                    Terminal& terminal, SteadyClock::time_point began) {
+std::expected<RunResult, RunError> run_with_fallback(const RunSettings& settings, const System& system,
+                                                     Terminal& terminal, SteadyClock::time_point began) {
   if (!settings.sim || !system.can(Capability::kStandardStreams)) return run(settings, system, terminal, began);
   RunSettings in_real_time = settings;
   in_real_time.sim = false;
@@ -97,15 +97,15 @@ tl::expected<RunResult, RunError> run_with_fallback(const RunSettings& settings,
 
 }  // namespace
 
-tl::expected<std::unique_ptr<System>, std::string> system_of(const TypedFlags& flags) {
+std::expected<std::unique_ptr<System>, std::string> system_of(const TypedFlags& flags) {
   const std::string implied = flags.contains("bin") ? "maelstrom" : "dynamo";
   return make_system(flags.contains("target") ? flags.at("target") : implied, node_program());
 }
 
-tl::expected<RunSetup, std::string> set_up_run(const TypedFlags& flags) {
+std::expected<RunSetup, std::string> set_up_run(const TypedFlags& flags) {
   auto system = system_of(flags);
-  if (!system) return tl::unexpected(system.error());
-  return settings_of(flags, **system).map([&](const RunSettings& settings) {
+  if (!system) return std::unexpected(system.error());
+  return settings_of(flags, **system).transform([&](const RunSettings& settings) {
     return RunSetup{std::move(*system), settings};
   });
 }
@@ -150,16 +150,16 @@ TypedFlags as_typed(const std::vector<Flag>& flags) {
   return typed;
 }
 
-tl::expected<TypedFlags, std::string> flags_of_replay(const std::string& path, const TypedFlags& typed) {
+std::expected<TypedFlags, std::string> flags_of_replay(const std::string& path, const TypedFlags& typed) {
   std::vector<std::string> arguments = {"run", "--schedule", path};
   for (const auto& [name, value] : typed) arguments.push_back("--" + name + (value.empty() ? "" : "=" + value));
   const auto expanded = with_schedule_header(arguments);
-  if (!expanded) return tl::unexpected(expanded.error());
+  if (!expanded) return std::unexpected(expanded.error());
   CLI::App app("", "run");
   TypedFlags flags;
   add_run_flags(app, flags);
   if (auto parsed = parse_arguments(app, {expanded->begin() + 1, expanded->end()}); !parsed)
-    return tl::unexpected(fmt::format("{}: header: {}", path, parsed.error()));
+    return std::unexpected(fmt::format("{}: header: {}", path, parsed.error()));
   return flags;
 }
 

@@ -43,12 +43,13 @@ bool is_search(const fs::path& folder) {
 
 std::string why_no_name(const std::string& argument) { return argument.empty() ? "the path is empty" : ""; }
 
-tl::expected<std::string, std::string> run_meant_by(const std::string& argument) {
+std::expected<std::string, std::string> run_meant_by(const std::string& argument) {
   std::string meant = argument.empty() ? newest_in_store() : argument;
-  if (meant.empty()) return tl::unexpected(std::string("there is no run in store/ yet: name a run's folder or a file"));
+  if (meant.empty())
+    return std::unexpected(std::string("there is no run in store/ yet: name a run's folder or a file"));
   if (!is_search(meant)) return meant;
   const std::vector<fs::path> findings = findings_in(meant);
-  if (findings.empty()) return tl::unexpected(fmt::format("the search in {} saved no failing run", meant));
+  if (findings.empty()) return std::unexpected(fmt::format("the search in {} saved no failing run", meant));
   const std::string which =
       findings.size() == 1 ? "the finding" : fmt::format("the first of {} findings", findings.size());
   fmt::print(stderr, "Using {} of the search: {}\n", which, on_one_line(findings.front().string()));

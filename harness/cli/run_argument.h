@@ -1,8 +1,8 @@
 // Finds the run that `story`, `shrink`, `debug` and `check` are to work on.
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 
 namespace harness {
 
@@ -11,6 +11,6 @@ std::string why_no_name(const std::string& argument);
 
 // Returns `argument` itself, with two exceptions. The folder of a search stands for its first finding, and no argument
 // for the newest run or finding in store/. If it chooses a finding, it says so on standard error.
-tl::expected<std::string, std::string> run_meant_by(const std::string& argument);
+std::expected<std::string, std::string> run_meant_by(const std::string& argument);
 
 }  // namespace harness

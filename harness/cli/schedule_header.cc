@@ -63,7 +63,7 @@ std::string commands_of_target(const std::string& name) {
 
 }  // namespace
 
-tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::vector<std::string> arguments) {
+std::expected<std::vector<std::string>, std::string> with_schedule_header(std::vector<std::string> arguments) {
   std::string file;
   for (size_t i = 0; i < arguments.size(); ++i) {
     if (arguments[i] == "--schedule" && i + 1 < arguments.size()) file = arguments[i + 1];
@@ -71,7 +71,7 @@ tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::ve
   }
   if (file.empty()) return arguments;
   const auto schedule = read_schedule(file);
-  if (!schedule) return tl::unexpected(schedule.error());
+  if (!schedule) return std::unexpected(schedule.error());
   const std::filesystem::path path = schedule_file(file);
   file = on_one_line(path.string());
   const std::vector<std::string> header = header_arguments(schedule->header, arguments);
@@ -79,13 +79,13 @@ tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::ve
   for (const std::string& argument : header) {
     const Flag flag = flag_in(argument);
     if (const std::string why = why_not_in_header(flag); !why.empty())
-      return tl::unexpected(fmt::format("{}: in the header, {} {}", file, argument.substr(2), why));
+      return std::unexpected(fmt::format("{}: in the header, {} {}", file, argument.substr(2), why));
     if (!names_code(flag) || is_own(path, flag)) continue;
     needed += fmt::format(" --{} {}", flag.name, on_one_line(shell_quoted(flag.value)));
     if (flag.name == "target") commands += commands_of_target(flag.value);
   }
   if (!needed.empty()) {
-    return tl::unexpected(fmt::format(
+    return std::unexpected(fmt::format(
         "{} names a program, and is not from a run of your own in this folder, so nothing was started. If you trust "
         "that program, add:{}{}",
         file, needed, commands.empty() ? "" : "\nThe target file has these commands:" + commands));

@@ -113,10 +113,10 @@ std::vector<JunitSuite> suites_of(const std::vector<EndedRun>& runs, const Typed
   return suites;
 }
 
-tl::expected<uint64_t, std::string> first_seed(const TypedFlags& flags) {
+std::expected<uint64_t, std::string> first_seed(const TypedFlags& flags) {
   if (!flags.contains("seed")) return std::random_device()() % 1'000'000;
   RunSettings settings;
-  return read_flags({{"seed", flags.at("seed")}}, settings).map([&settings] { return settings.cluster.seed; });
+  return read_flags({{"seed", flags.at("seed")}}, settings).transform([&settings] { return settings.cluster.seed; });
 }
 
 std::vector<EndedRun> run_all(const TypedFlags& flags, const Series& series, uint64_t seed) {

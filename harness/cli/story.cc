@@ -58,8 +58,8 @@ std::string some_keys(const checkers::Operations& operations) {
   return "the keys are " + checkers::join(keys) + (operations.by_key().size() > kNamed ? ", …" : "");
 }
 
-tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const checkers::Value& results,
-                                              const Background& background) {
+std::expected<Subject, std::string> subject_of(const StoryFlags& flags, const checkers::Value& results,
+                                               const Background& background) {
   const checkers::Operations& operations = background.operations;
   if (flags.operation) {
     for (const checkers::Operation& operation : operations.all()) {
@@ -67,29 +67,29 @@ tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const che
       if (operation.invocation->index == *flags.operation || ends)
         return Subject{operation.key(), "", {*flags.operation}};
     }
-    return tl::unexpected(fmt::format("--op {}: no operation begins or ends with that event", *flags.operation));
+    return std::unexpected(fmt::format("--op {}: no operation begins or ends with that event", *flags.operation));
   }
   if (!flags.key.empty() || !flags.item.empty()) {
     const auto& keys = operations.by_key();
     const bool known =
         std::any_of(keys.begin(), keys.end(), [&](const auto& of_key) { return of_key.key == flags.key; });
     if (known) return Subject{flags.key, flags.item};
-    return tl::unexpected(
+    return std::unexpected(
         flags.key.empty() ? fmt::format("--item {}: name its key too, with --key", flags.item)
                           : fmt::format("--key {}: no operation uses this key; {}", flags.key, some_keys(operations)));
   }
   const std::vector<Subject> subjects = subjects_of(background, results, flags.checker);
   if (subjects.empty() && !flags.checker.empty())
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("--checker {}: no checker of that name found a violation in an operation", flags.checker));
   if (subjects.empty() && operations.all().empty())
-    return tl::unexpected(
+    return std::unexpected(
         std::string("this run has no operations for a story to follow: see its verdict with harness check"));
   if (subjects.empty())
-    return tl::unexpected("nothing went wrong with any key: name one with --key; " + some_keys(operations));
+    return std::unexpected("nothing went wrong with any key: name one with --key; " + some_keys(operations));
   const int64_t number = flags.witness.value_or(1);
   if (number < 1 || number > static_cast<int64_t>(subjects.size())) {
-    return tl::unexpected(fmt::format("--witness {}: there are 1 to {}", number, subjects.size()));
+    return std::unexpected(fmt::format("--witness {}: there are 1 to {}", number, subjects.size()));
   }
   return subjects[static_cast<size_t>(number - 1)];
 }

@@ -36,10 +36,10 @@ namespace harness {
 namespace {
 
 // The exit code of an error says whether the target's configuration file is wrong or its nodes failed.
-using Tried = tl::expected<void, RunError>;
+using Tried = std::expected<void, RunError>;
 
-tl::unexpected<RunError> trouble(int exit_code, std::string sentence) {
-  return tl::unexpected(RunError{exit_code, std::move(sentence)});
+std::unexpected<RunError> trouble(int exit_code, std::string sentence) {
+  return std::unexpected(RunError{exit_code, std::move(sentence)});
 }
 
 // Sends one operation at a time, to the nodes in round-robin order, so that a failure does not depend on timing.
@@ -91,7 +91,7 @@ class TargetCheck {
   TargetCheck& operator=(const TargetCheck&) = delete;
 
   Tried start() {
-    const auto started = session_.start_nodes().map_error([](const RunError& error) { return error.message; });
+    const auto started = session_.start_nodes().transform_error([](const RunError& error) { return error.message; });
     if (started) return {};
     silent_ = session_.phases().silent();
     std::string listening;  // the address of the first node that did not become ready
@@ -315,7 +315,7 @@ class TargetCheck {
 };
 
 // Returns the settings of the trial runs: one run for each workload that the store under test supports.
-tl::expected<std::vector<RunSettings>, std::string> all_settings(const System& system, TypedFlags typed) {
+std::expected<std::vector<RunSettings>, std::string> all_settings(const System& system, TypedFlags typed) {
   typed.insert({{"nemesis", "none"}, {"seed", "1"}});
   std::vector<RunSettings> all;
   int variants = 0;
@@ -324,7 +324,7 @@ tl::expected<std::vector<RunSettings>, std::string> all_settings(const System& s
     if (std::count(system.traits().data.begin(), system.traits().data.end(), name) == 0) continue;
     typed["workload"] = name;
     auto settings = settings_of(typed, system);
-    if (!settings) return tl::unexpected(settings.error());
+    if (!settings) return std::unexpected(settings.error());
     // A workload variant such as lin-kv uses its own range of keys, because other trial runs write keys of its type.
     constexpr int kKeysOfATrial = 10'000;
     if (name != name_of(data_of(*settings))) settings->shape.keys_before = kKeysOfATrial * ++variants;

@@ -120,7 +120,7 @@ Status complete_from_image(const NewTargetFlags& flags, ComposedCluster& cluster
   TargetDraft& draft = cluster.draft;
   if (!flags.image.empty()) draft.image = flags.image;
   const auto image = load_image(draft.image, ".");
-  if (!image) return tl::unexpected(image.error());
+  if (!image) return std::unexpected(image.error());
   if (std::error_code ignored; std::filesystem::exists(draft.image, ignored))
     draft.image = path_from_target(draft.image, flags.file);
   for (size_t i = 0; i < draft.nodes.size(); ++i) {
@@ -135,13 +135,13 @@ Status complete_from_image(const NewTargetFlags& flags, ComposedCluster& cluster
   return {};
 }
 
-tl::expected<ComposedCluster, std::string> cluster_of_command(const NewTargetFlags& flags) {
+std::expected<ComposedCluster, std::string> cluster_of_command(const NewTargetFlags& flags) {
   TargetDraft::Node node{words_of(flags.command)};
   if (flags.image.empty() && node.command.empty())
-    return tl::unexpected(std::string("say how a node starts: give --image, --compose or --command"));
+    return std::unexpected(std::string("say how a node starts: give --image, --compose or --command"));
   Placeholders known{{}, {{}}};
   for (const char* name : {"name", "number", "ip", "port", "data", "folder"}) known.values.emplace_back(name, "");
-  if (const auto filled = fill_in(node.command, known); !filled) return tl::unexpected(filled.error());
+  if (const auto filled = fill_in(node.command, known); !filled) return std::unexpected(filled.error());
   if (flags.image.empty() && node.command[0].find('/') != std::string::npos && !node.command[0].starts_with('{'))
     node.command[0] = path_from_target(node.command[0], flags.file);
   ComposedCluster cluster;
@@ -149,14 +149,14 @@ tl::expected<ComposedCluster, std::string> cluster_of_command(const NewTargetFla
   return cluster;
 }
 
-tl::expected<ComposedCluster, std::string> draft_new_target(const NewTargetFlags& flags) {
+std::expected<ComposedCluster, std::string> draft_new_target(const NewTargetFlags& flags) {
   auto cluster = flags.compose.empty()
                      ? cluster_of_command(flags)
                      : read_compose_file(flags.compose, {flags.services, flags.profiles, !flags.image.empty()});
   if (!cluster) return cluster;
   if (!flags.compose.empty() || !flags.image.empty()) {
     if (const Status completed = complete_from_image(flags, *cluster); !completed)
-      return tl::unexpected(completed.error());
+      return std::unexpected(completed.error());
   }
   TargetDraft& draft = cluster->draft;
   draft.protocol = flags.client.empty() && draft.nodes.front().port.value == kPortOfRedis ? "redis"
@@ -168,7 +168,7 @@ tl::expected<ComposedCluster, std::string> draft_new_target(const NewTargetFlags
 
 Status write_new_file(const std::filesystem::path& file, const std::string& text) {
   const Fd made(::open(file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666));
-  if (!made && errno == EEXIST) return tl::unexpected(file.string() + " exists: remove it, or choose another name");
+  if (!made && errno == EEXIST) return std::unexpected(file.string() + " exists: remove it, or choose another name");
   if (made && ::write(made.get(), text.data(), text.size()) == std::ssize(text)) return {};
   const auto error = errno_error("cannot write " + file.string());
   if (made) ::unlink(file.c_str());

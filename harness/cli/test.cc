@@ -54,7 +54,7 @@ Checked count_nodes(TypedFlags& run) {
     run["nodes"] = std::to_string(names.size());
     return {};
   }
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("--nodes {}: give a count, or the names n0,n1,… or n1,n2,… in that order", run["nodes"]));
 }
 
@@ -118,14 +118,14 @@ int test_command(const TypedFlags& typed, SteadyClock::time_point began) {
 
 }  // namespace
 
-tl::expected<TestAsRun, std::string> test_as_run(const TypedFlags& typed) {
+std::expected<TestAsRun, std::string> test_as_run(const TypedFlags& typed) {
   TestAsRun test{with_defaults(kOfTest, typed), {}};
   TypedFlags& run = test.flags;
   RunSettings given;
   const auto model = strongest_model(run["model"]);
-  if (!model) return tl::unexpected(model.error());
+  if (!model) return std::unexpected(model.error());
   const auto storage = take_flag(run, "storage");  // only the store knows its values
-  if (auto read = first_error({count_nodes(run), read_flags(run, given)}); !read) return tl::unexpected(read.error());
+  if (auto read = first_error({count_nodes(run), read_flags(run, given)}); !read) return std::unexpected(read.error());
   if (storage) run["storage"] = *storage;
   run.insert({{"target", "maelstrom"}, {"as-maelstrom", ""}, {"sim-latency", "100us-300us"}});
   run.erase("fail-fast");

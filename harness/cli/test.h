@@ -1,9 +1,9 @@
 // What `harness fuzz` shares with `harness test`: the meaning of Maelstrom's flags.
 #pragma once
 
+#include <expected>
 #include <map>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "harness/settings/run_flags.h"
 
@@ -15,7 +15,7 @@ struct TestAsRun {
 };
 
 // Translates the flags of `harness test`, with its defaults for those that were not typed.
-tl::expected<TestAsRun, std::string> test_as_run(const TypedFlags& typed);
+std::expected<TestAsRun, std::string> test_as_run(const TypedFlags& typed);
 
 inline constexpr const char* kNoPartitionOfOne = "--nemesis partition has no effect on a single node";
 

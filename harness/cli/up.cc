@@ -45,11 +45,11 @@ Session::Status keep_up(RunSettings settings, const System& system, bool with_lo
   const auto made = Session::create(
       settings, system,
       {.nodes = scratch.path(), .title = "A cluster to play with", .playground = true, .run_folder = run_folder});
-  if (!made) return tl::unexpected(made.error());
+  if (!made) return std::unexpected(made.error());
   Session& session = **made;
   session.recorder().discard_records();
   if (auto ready = session.dashboard()->prepare(session.environment().hosts, scene); !ready)
-    return tl::unexpected(RunError{kBadArguments, ready.error()});
+    return std::unexpected(RunError{kBadArguments, ready.error()});
   if (auto started = session.start_nodes(); !started) return started;
   if (with_load) session.phases().clients().start();
 
@@ -69,7 +69,7 @@ Session::Status keep_up(RunSettings settings, const System& system, bool with_lo
   session.phases().clients().abandon("the cluster was stopped");
   session.stop_nodes();
   if (const std::string_view refusal = session.testbed().refusal(); !refusal.empty())
-    return tl::unexpected(RunError{kBadArguments, std::string(refusal)});
+    return std::unexpected(RunError{kBadArguments, std::string(refusal)});
   return {};
 }
 

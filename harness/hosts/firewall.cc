@@ -21,15 +21,14 @@ std::vector<AddressPair> to_anywhere(const std::vector<std::string>& addresses) 
 
 Machine::Result<uint64_t> listed_count(Machine& machine, const Machine::Words& command, const std::string& key) {
   const auto listed = machine.run(command);
-  if (!listed) return tl::make_unexpected(listed.error());
+  if (!listed) return std::unexpected(listed.error());
   const size_t at = listed->find(key);
   uint64_t count = 0;
   if (at != std::string::npos && std::istringstream(listed->substr(at + key.size())) >> count) return count;
-  return tl::make_unexpected(
-      fmt::format("{} shows no packet counter of {}: {}", command.front(), command.back(), *listed));
+  return std::unexpected(fmt::format("{} shows no packet counter of {}: {}", command.front(), command.back(), *listed));
 }
 
-tl::expected<Firewall, std::string> Firewall::create(std::shared_ptr<Machine> machine, Options options) {
+std::expected<Firewall, std::string> Firewall::create(std::shared_ptr<Machine> machine, Options options) {
   std::string refused =
       options.programs.front() == "nft" ? "neither nft nor iptables is installed" : "iptables is not installed";
   Firewall firewall(std::move(machine), std::move(options));
@@ -38,7 +37,7 @@ tl::expected<Firewall, std::string> Firewall::create(std::shared_ptr<Machine> ma
     if (hooked) return firewall;
     if (firewall.machine_->run({program, "--version"})) refused = hooked.error();
   }
-  return tl::make_unexpected(refused);
+  return std::unexpected(refused);
 }
 
 Firewall::Status Firewall::use(const std::string& program) {
@@ -72,18 +71,18 @@ Firewall::Status Firewall::set(Purpose purpose, const std::vector<AddressPair>& 
     Status changed = filter->set(purpose, pairs);
     if (changed) continue;
     if (has_chains) check_rules(purpose);
-    return interference_.empty() ? changed : tl::make_unexpected(interference_);
+    return interference_.empty() ? changed : std::unexpected(interference_);
   }
   in_force_[purpose] = !pairs.empty();
   return {};
 }
 
-tl::expected<uint64_t, std::string> Firewall::packets(Purpose purpose) const {
+std::expected<uint64_t, std::string> Firewall::packets(Purpose purpose) const {
   if (!in_force_.contains(purpose)) return 0;
   uint64_t total = 0;
   for (const auto& filter : filters_) {
     const auto count = filter->packets(purpose);
-    if (!count) return tl::make_unexpected(interference_.empty() ? count.error() : interference_);
+    if (!count) return std::unexpected(interference_.empty() ? count.error() : interference_);
     total += *count;
   }
   return total;

@@ -3,11 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <memory>
 #include <set>
 #include <string>
-#include <tl/expected.hpp>
 #include <utility>
 #include <vector>
 
@@ -44,22 +44,22 @@ class Firewall {
   static constexpr int kEveryReply = 20;
 
   // Creates the chains for cuts. The others are created on first use; if that fails, the error says what is lacking.
-  static tl::expected<Firewall, std::string> create(std::shared_ptr<Machine> machine, Options options);
+  static std::expected<Firewall, std::string> create(std::shared_ptr<Machine> machine, Options options);
   const std::string& name() const { return name_; }  // the program in use, such as "iptables-nft"
 
   // Blocks traffic for exactly these address pairs, replacing the previous list. For each family of addresses the
   // change is atomic, however many pairs there are, and after an error the previous list stays in force.
   Status cut(const std::vector<AddressPair>& pairs) { return set(Purpose::kCuts, pairs); }
-  tl::expected<uint64_t, std::string> dropped_packets() const { return packets(Purpose::kCuts); }
+  std::expected<uint64_t, std::string> dropped_packets() const { return packets(Purpose::kCuts); }
 
   // Drops every kEveryReply-th reply from each of these addresses, replacing the previous list. The node gets a reset,
   // so that it never sends the reply again.
   Status lose_replies(const std::vector<std::string>& addresses);
-  tl::expected<uint64_t, std::string> lost_replies() const { return packets(Purpose::kReplies); }
+  std::expected<uint64_t, std::string> lost_replies() const { return packets(Purpose::kReplies); }
 
   // Blocks all packets from these addresses to clients, replacing the previous list.
   Status cut_clients(const std::vector<std::string>& addresses);
-  tl::expected<uint64_t, std::string> blocked_packets() const { return packets(Purpose::kClients); }
+  std::expected<uint64_t, std::string> blocked_packets() const { return packets(Purpose::kClients); }
 
   // On a user's host, rules are looked up before they are replaced. If another program has removed any, the history
   // names a fault that was not in force. This then says so, and is empty otherwise.
@@ -72,7 +72,7 @@ class Firewall {
       : machine_(std::move(machine)), options_(std::move(options)) {}
   Status use(const std::string& program);
   Status set(Purpose purpose, const std::vector<AddressPair>& pairs);
-  tl::expected<uint64_t, std::string> packets(Purpose purpose) const;
+  std::expected<uint64_t, std::string> packets(Purpose purpose) const;
   void check_rules(Purpose purpose);
   void note_interference();
 

@@ -4,10 +4,10 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/hosts/injector/file_effect.h"
@@ -60,7 +60,7 @@ class Hosts : public nemesis::FaultTarget {
   // is impossible.
   virtual Status prepare(nemesis::FaultEvent::Action action) {
     const std::string why = why_not(action);
-    return why.empty() ? Status() : tl::unexpected(why);
+    return why.empty() ? Status() : std::unexpected(why);
   }
   // Starts a node or a storage server by its name (argv[0] is a path), and remembers the command for restarts.
   virtual Status start(const std::string& process, const std::vector<std::string>& argv) = 0;

@@ -46,7 +46,7 @@ class Iptables : public PacketFilter {
     next.rules.push_back(fmt::format("{} -j {}", own.entry, next.chain));
     batch += lines("-A", {next.rules.back()});
     if (!old.chain.empty()) batch += emptied(old.chain);
-    return restore(batch).map([&] { old = std::move(next); });
+    return restore(batch).transform([&] { old = std::move(next); });
   }
 
   // The listed rule reads: -A CHAIN [-p tcp] -c PACKETS BYTES -j DROP
@@ -112,7 +112,7 @@ class Iptables : public PacketFilter {
 
   Status restore(const std::string& rules) const {
     return machine_.run({program_ + "-restore", "--noflush", "--wait"}, fmt::format("*filter\n{}COMMIT\n", rules))
-        .map([](const std::string&) {});
+        .transform([](const std::string&) {});
   }
 
   Machine& machine_;

@@ -12,8 +12,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <utility>
 #include <vector>
 
@@ -35,7 +35,7 @@ struct ProcessEnd {
 class Machine {
  public:
   template <typename T>
-  using Result = tl::expected<T, std::string>;
+  using Result = std::expected<T, std::string>;
   using Words = std::vector<std::string>;
   enum class Signal { kPause, kResume, kTerminate, kKill };
   // Who accepts connections at a node's address: nobody, the node, its storage server or sidecar, or a process that the

@@ -35,7 +35,9 @@ class Nftables : public PacketFilter {
                             match("daddr", to), struck(purpose), name_of(purpose),
                             purpose == Purpose::kReplies ? "reject with tcp reset" : "drop");
     }
-    return machine_.run({"nft", "-f", "-"}, script).map([&](const std::string&) { pairs_[purpose] = pairs.size(); });
+    return machine_.run({"nft", "-f", "-"}, script).transform([&](const std::string&) {
+      pairs_[purpose] = pairs.size();
+    });
   }
 
   Machine::Result<uint64_t> packets(Purpose purpose) const override {

@@ -7,7 +7,7 @@
 //   struct Wipes : RealFault {
 //     explicit Wipes(RealHosts& all) : hosts(all) {}
 //     nemesis::Applied apply(const nemesis::FaultEvent& event) override {
-//       return hosts.run_on_disk(event.nodes[0], R"(find "$1/" -type f -delete)").map([](const std::string&) {
+//       return hosts.run_on_disk(event.nodes[0], R"(find "$1/" -type f -delete)").transform([](const std::string&) {
 //         return nemesis::Measurements();
 //       });
 //     }

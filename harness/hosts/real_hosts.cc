@@ -68,12 +68,12 @@ nemesis::Applied RealHosts::apply(const nemesis::FaultEvent& event) {
   std::vector<std::string> names = event.nodes;
   for (const nemesis::Cut& cut : event.cuts) names.insert(names.end(), {cut.from, cut.to});
   for (const std::string& name : names) {
-    if (const Status known = check_name(name); !known) return tl::unexpected(known.error());
+    if (const Status known = check_name(name); !known) return std::unexpected(known.error());
   }
   const RealFaultInfo* info = find_real_fault(event.action);
   const std::string why = why_not(event.action);
   if (info == nullptr || !why.empty())
-    return tl::unexpected(fmt::format("these hosts cannot do {}: {}", nemesis::to_string(event.action), why));
+    return std::unexpected(fmt::format("these hosts cannot do {}: {}", nemesis::to_string(event.action), why));
   nemesis::Applied applied = faults_.at(info)->apply(event);
   if (applied && silences_at_once(event.action)) count_missed_nodes(*this, event.nodes, *applied);
   return applied;
@@ -86,7 +86,7 @@ bool RealHosts::is_running(const std::string& process) const {
 
 Status RealHosts::check_name(const std::string& process) const {
   if (site_by_process_.contains(process)) return {};
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("no host is named {}: the hosts are {} to {}", process, hosts_.front().name, hosts_.back().name));
 }
 
@@ -119,7 +119,7 @@ Status RealHosts::restart(const std::string& process) {
     if (Status restarted = restart(storage_of(process)); !restarted) return restarted;
   }
   if (pid(process) != 0) return {};
-  if (!commands_.contains(process)) return tl::unexpected(process + " was never started");
+  if (!commands_.contains(process)) return std::unexpected(process + " was never started");
   return start(process, std::vector(commands_[process]));
 }
 
@@ -132,7 +132,7 @@ void RealHosts::before_faults() {
 }
 
 Status RealHosts::upgrade(const std::string& node) {
-  if (!upgrades_.contains(node)) return tl::unexpected(std::string("there is no program to upgrade to"));
+  if (!upgrades_.contains(node)) return std::unexpected(std::string("there is no program to upgrade to"));
   commands_[node] = upgrades_[node];
   return {};
 }
@@ -149,27 +149,29 @@ Machine::Result<uint64_t> RealHosts::terminate(const std::string& process) {
 
 Status RealHosts::resume(const std::string& process) {
   paused_.erase(process);
-  return site_of(process).machine->signal(process, Machine::Signal::kResume).map([](uint64_t) {});
+  return site_of(process).machine->signal(process, Machine::Signal::kResume).transform([](uint64_t) {});
 }
 
 Machine::Result<uint64_t> RealHosts::kill(const std::vector<std::string>& processes) {
   const Located all = locate(processes);
   std::atomic<uint64_t> killed = 0;
   const Status signalled = in_parallel(all.size(), [&](size_t i) {
-    return all[i].first->signal(all[i].second, Machine::Signal::kKill).map([&](uint64_t count) { killed += count; });
+    return all[i].first->signal(all[i].second, Machine::Signal::kKill).transform([&](uint64_t count) {
+      killed += count;
+    });
   });
   const Status gone = in_parallel(all.size(), [&](size_t i) { return all[i].first->finish(all[i].second, {}); });
-  return (signalled ? gone : signalled).map([&killed] { return killed.load(); });
+  return (signalled ? gone : signalled).transform([&killed] { return killed.load(); });
 }
 
 Status RealHosts::cut_power() {
   std::vector<std::string> all;
   for (const auto& [process, command] : commands_) all.push_back(process);
-  return kill(all).map([](uint64_t) {});
+  return kill(all).transform([](uint64_t) {});
 }
 
 Status RealHosts::start_helper(Machine& machine, const std::string& name, const std::vector<std::string>& argv) {
-  return machine.start(name, argv).map([&] { helpers_[name] = &machine; });
+  return machine.start(name, argv).transform([&] { helpers_[name] = &machine; });
 }
 
 std::vector<ProcessEnd> RealHosts::reap() {

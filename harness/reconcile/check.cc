@@ -34,15 +34,15 @@ struct Task {
   }
 };
 
-tl::expected<Task, std::string> replay_task(Reconciler& reconciler, const Options& options) {
+std::expected<Task, std::string> replay_task(Reconciler& reconciler, const Options& options) {
   const auto history = load_history(options.replay);
-  if (!history) return tl::unexpected("the history to replay: " + history.error());
+  if (!history) return std::unexpected("the history to replay: " + history.error());
   const auto own = select_searches(reconciler, {});
-  if (!own) return tl::unexpected(own.error());
+  if (!own) return std::unexpected(own.error());
   const Rules &saved = history->rules, &rules = own->searches.at(0);
   if (saved.kind != rules.kind || saved.features != rules.features || saved.merges != rules.merges ||
       (saved.deltas != Deltas::kNone && rules.deltas == Deltas::kNone) || saved.state_limit > 0) {
-    return tl::unexpected(fmt::format("the history to replay is for a {} with another description", saved.kind));
+    return std::unexpected(fmt::format("the history to replay is for a {} with another description", saved.kind));
   }
   return Task{.rules = saved,
               .how = {.shrinking = options.shrink_time.value_or(std::chrono::milliseconds(0)),
@@ -51,7 +51,7 @@ tl::expected<Task, std::string> replay_task(Reconciler& reconciler, const Option
               .saved = *history};
 }
 
-tl::expected<Task, std::string> search_task(Reconciler& reconciler, const Options& options) {
+std::expected<Task, std::string> search_task(Reconciler& reconciler, const Options& options) {
   // RapidCheck prints its seed when it is first asked, which would mislead if another one is used.
   const rc::detail::TestParams params =
       options.seed ? rc::detail::TestParams() : rc::detail::configuration().testParams;
@@ -59,25 +59,26 @@ tl::expected<Task, std::string> search_task(Reconciler& reconciler, const Option
       options.histories.value_or(kHistoriesPerCase * std::min(params.maxSuccess, INT32_MAX / kHistoriesPerCase)),
       options.seed.value_or(params.seed), options.removals, options.crashes, options.large_histories};
   if (drawing.histories < 1)
-    return tl::unexpected(fmt::format("`histories` must be at least 1, not {}", drawing.histories));
+    return std::unexpected(fmt::format("`histories` must be at least 1, not {}", drawing.histories));
   if (options.replicas < 1 || options.replicas > kMostReplicas)
-    return tl::unexpected(fmt::format("`replicas` must be from 1 to {}, not {}", kMostReplicas, options.replicas));
+    return std::unexpected(fmt::format("`replicas` must be from 1 to {}, not {}", kMostReplicas, options.replicas));
   const auto selection =
       select_searches(reconciler, {.replicas = std::max(2, options.replicas), .rising_times = options.rising_times});
-  if (!selection) return tl::unexpected(selection.error());
-  if (selection->searches.size() != 1) return tl::unexpected<std::string>("the description must have exactly one kind");
+  if (!selection) return std::unexpected(selection.error());
+  if (selection->searches.size() != 1)
+    return std::unexpected<std::string>("the description must have exactly one kind");
   Task task{selection->searches[0], {.known = options.known, .in_library = true}, drawing};
   task.rules.replicas = options.replicas;
   if (is_laws(task.rules.kind) && options.replicas == 1)
-    return tl::unexpected<std::string>("`replicas` must be at least 2 for the kind laws");
+    return std::unexpected<std::string>("`replicas` must be at least 2 for the kind laws");
   if (params.disableShrinking) task.how.shrinking = {};
   task.how.shrinking = options.shrink_time.value_or(task.how.shrinking);
   if (options.first_only) task.how.max_failures = 1;
   return task;
 }
 
-tl::expected<Task, std::string> task_for(Reconciler& reconciler, const Options& options) {
-  if (options.timeout.count() < 1) return tl::unexpected<std::string>("`timeout` must be above 0");
+std::expected<Task, std::string> task_for(Reconciler& reconciler, const Options& options) {
+  if (options.timeout.count() < 1) return std::unexpected<std::string>("`timeout` must be above 0");
   return options.replay.empty() ? search_task(reconciler, options) : replay_task(reconciler, options);
 }
 

@@ -22,15 +22,15 @@ std::string as_json_text(const std::optional<std::string>& text) {
 
 }  // namespace
 
-tl::expected<Answer, NoAnswer> Values::ask(const Request& request) {
+std::expected<Answer, NoAnswer> Values::ask(const Request& request) {
   try {
     return answer(request);
   } catch (...) {
-    return tl::unexpected(thrown_by_adapter(request));
+    return std::unexpected(thrown_by_adapter(request));
   }
 }
 
-tl::expected<void, NoAnswer> Values::end_history() {
+std::expected<void, NoAnswer> Values::end_history() {
   clear();
   return {};
 }

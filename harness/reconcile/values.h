@@ -32,9 +32,9 @@ class Values : public Reconciler {
   const AdapterFunctions& functions() const { return has_; }
   void use(Twins twins) { twins_ = twins; }  // between two histories
 
-  tl::expected<Answer, NoAnswer> ask(const Request& request) override;
+  std::expected<Answer, NoAnswer> ask(const Request& request) override;
   void begin_history() override { clear(); }
-  tl::expected<void, NoAnswer> end_history() override;
+  std::expected<void, NoAnswer> end_history() override;
   std::string show_state(const std::string& state) const override;
   std::string show_delta(const std::string& delta) const override;
 

@@ -58,15 +58,16 @@ struct ReconcileFlags {
   bool json = false;
 };
 
-tl::expected<std::chrono::milliseconds, std::string> time_above_zero(const std::string& flag, const std::string& text) {
+std::expected<std::chrono::milliseconds, std::string> time_above_zero(const std::string& flag,
+                                                                      const std::string& text) {
   const auto time = parse_duration(text);
-  if (!time) return tl::unexpected(flag + ": " + time.error());
-  if (time->count() == 0) return tl::unexpected(flag + " must be above 0");
+  if (!time) return std::unexpected(flag + ": " + time.error());
+  if (time->count() == 0) return std::unexpected(flag + " must be above 0");
   return *time;
 }
 
 // `path` itself, or all JSON files in and below that folder.
-tl::expected<std::set<std::string>, std::string> saved_histories(const std::string& path) {
+std::expected<std::set<std::string>, std::string> saved_histories(const std::string& path) {
   std::error_code error;
   if (!std::filesystem::is_directory(path, error)) return std::set{path};
   std::set<std::string> files;
@@ -74,7 +75,7 @@ tl::expected<std::set<std::string>, std::string> saved_histories(const std::stri
        each.increment(error)) {
     if (each->path().extension() == ".json") files.insert(each->path());
   }
-  if (error || files.empty()) return tl::unexpected(error ? error.message() : "the folder has no .json file");
+  if (error || files.empty()) return std::unexpected(error ? error.message() : "the folder has no .json file");
   return files;
 }
 
@@ -105,22 +106,22 @@ class ReconcileCommand {
 
  private:
   using Clock = std::chrono::steady_clock;
-  using Reports = tl::expected<std::vector<KindReport>, std::string>;
+  using Reports = std::expected<std::vector<KindReport>, std::string>;
 
   bool stopped() const { return Signals::interrupted() || Clock::now() > deadline_; }
 
   // Reads the durations and the known findings, and starts the reconciler.
-  tl::expected<void, std::string> start() {
+  std::expected<void, std::string> start() {
     const auto timeout = time_above_zero("--timeout", flags_.timeout);
-    if (!timeout) return tl::unexpected(timeout.error());
+    if (!timeout) return std::unexpected(timeout.error());
     const auto limit =
         flags_.time_limit.empty() ? std::chrono::hours(24 * 365) : time_above_zero("--time", flags_.time_limit);
-    if (!limit) return tl::unexpected(limit.error());
+    if (!limit) return std::unexpected(limit.error());
     const auto shrink_time = parse_duration(flags_.shrink_time);
-    if (!shrink_time) return tl::unexpected("--shrink-time: " + shrink_time.error());
+    if (!shrink_time) return std::unexpected("--shrink-time: " + shrink_time.error());
     const auto is_kind = [](const std::string& word) { return static_cast<bool>(reconcile::kind_named(word)); };
     const auto known = read_known_names(flags_.known, is_kind, "list: wrong order after a merge");
-    if (!known) return tl::unexpected(known.error());
+    if (!known) return std::unexpected(known.error());
     options_ = {.shrinking = *shrink_time,
                 .known = *known,
                 .wants_contexts = flags_.contexts,
@@ -137,36 +138,36 @@ class ReconcileCommand {
                                                              .pure = flags_.pure,
                                                              .describes = !flags_.no_describe && flags_.replay.empty(),
                                                              .cancelled = [this] { return stopped(); }});
-    if (!program) return tl::unexpected("--reconciler: " + program.error());
+    if (!program) return std::unexpected("--reconciler: " + program.error());
     reconciler_ = std::move(*program);
     return {};
   }
 
-  tl::expected<reconcile::Wishes, std::string> wishes() const {
+  std::expected<reconcile::Wishes, std::string> wishes() const {
     reconcile::Wishes wishes = flags_.wishes;
     if (wishes.kinds == std::vector<std::string>{"all"}) wishes.kinds.clear();
     if (flags_.local || flags_.contexts) wishes.local = flags_.local;
     if (!flags_.limits.empty()) {
       const auto limits = reconcile::parse_limits(reconcile::Json::parse(flags_.limits, nullptr, false));
-      if (!limits) return tl::unexpected("--limits: " + limits.error());
+      if (!limits) return std::unexpected("--limits: " + limits.error());
       wishes.limits = *limits;
     }
     if (flags_.deltas.empty()) return wishes;
     wishes.deltas = reconcile::deltas_named(flags_.deltas);
     if (!wishes.deltas)
-      return tl::unexpected(fmt::format("--deltas \"{}\": choose from causal, any, none", flags_.deltas));
+      return std::unexpected(fmt::format("--deltas \"{}\": choose from causal, any, none", flags_.deltas));
     return wishes;
   }
 
   Reports search_all() {
     const auto selection = wishes().and_then(
         [this](const auto& wishes) { return reconcile::select_searches(*reconciler_, wishes, options_.stop); });
-    if (!selection) return tl::unexpected(selection.error());
-    if (flags_.pure && selection->searches.at(0).features.live) return tl::unexpected<std::string>(kPureAndLive);
+    if (!selection) return std::unexpected(selection.error());
+    if (flags_.pure && selection->searches.at(0).features.live) return std::unexpected<std::string>(kPureAndLive);
     const auto timed = [](const reconcile::Rules& rules) { return reconcile::has_times(rules.kind); };
     if (flags_.wishes.rising_times && !reconciler_->description_is_late() && !stopped() &&
         std::none_of(selection->searches.begin(), selection->searches.end(), timed))
-      return tl::unexpected<std::string>("--rising-times has no effect: only lww-register and lww-map use timestamps");
+      return std::unexpected<std::string>("--rising-times has no effect: only lww-register and lww-map use timestamps");
     // After a stop, each kind that was asked for is reported as not tested.
     const bool has_timed_out = reconciler_->description_is_late() && !stopped();
     std::vector<KindReport> reports;
@@ -216,11 +217,11 @@ class ReconcileCommand {
     }
   }
 
-  tl::expected<void, std::string> save(reconcile::Finding& finding) {
+  std::expected<void, std::string> save(reconcile::Finding& finding) {
     constexpr size_t kLongestName = 100;
     if (directory_.empty()) {
       const auto made = create_other_directory(flags_.store, "reconcile");
-      if (!made) return tl::unexpected(made.error());
+      if (!made) return std::unexpected(made.error());
       directory_ = *made;
     }
     finding.history.reconciler = flags_.reconciler;
@@ -238,7 +239,7 @@ class ReconcileCommand {
       if (flags_.pure) words.emplace_back("--pure");
       finding.again = program_name() + " " + command_of(words);
       file.replace_extension(".svg");
-      return write_file(file, picture_of(finding.history.rules, finding.smallest)).map([&] {
+      return write_file(file, picture_of(finding.history.rules, finding.smallest)).transform([&] {
         finding.picture = shown(file);
       });
     });
@@ -253,38 +254,39 @@ class ReconcileCommand {
     }
   }
 
-  tl::expected<reconcile::History, std::string> read_history(const std::string& file) const {
+  std::expected<reconcile::History, std::string> read_history(const std::string& file) const {
     constexpr size_t kLargestFileMb = 64;
     std::ifstream in(file, std::ios::binary);
     std::string text;
     for (std::array<char, 1 << 16> block; in.read(block.data(), block.size()), in.gcount() > 0;) {
       text.append(block.data(), static_cast<size_t>(in.gcount()));
       if (text.size() > kLargestFileMb << 20)
-        return tl::unexpected(fmt::format("it is larger than {} MiB", kLargestFileMb));
+        return std::unexpected(fmt::format("it is larger than {} MiB", kLargestFileMb));
     }
     if (!in.is_open() || in.bad()) return errno_error("cannot read it");
     auto history =
         checkers::as_utf8(text).and_then([](const std::string& json) { return reconcile::load_history(json); });
     if (!history) return history;
-    if (flags_.pure && history->rules.features.live) return tl::unexpected<std::string>(kPureAndLive);
+    if (flags_.pure && history->rules.features.live) return std::unexpected<std::string>(kPureAndLive);
     // For safety, the reconciler command in the saved history is never run. The user must give it on the command line.
     if (flags_.reconciler.empty() &&
         (!history->reconciler.empty() || history->rules.features != reconcile::Features())) {
-      return tl::unexpected("the program must be given on the command line; this failure was found with --reconciler " +
-                            shell_quoted(history->reconciler));
+      return std::unexpected(
+          "the program must be given on the command line; this failure was found with --reconciler " +
+          shell_quoted(history->reconciler));
     }
     return history;
   }
 
   Reports replay_all() {
     const auto files = saved_histories(flags_.replay);
-    if (!files) return tl::unexpected(fmt::format("--replay {}: {}", flags_.replay, files.error()));
+    if (!files) return std::unexpected(fmt::format("--replay {}: {}", flags_.replay, files.error()));
     std::map<std::string, reconcile::History> histories;
     for (const std::string& file : *files) {
       auto history = read_history(file);
-      if (!history) return tl::unexpected(fmt::format("--replay {}: {}", file, history.error()));
+      if (!history) return std::unexpected(fmt::format("--replay {}: {}", file, history.error()));
       if (std::error_code ignored; std::filesystem::equivalent(file, flags_.junit, ignored))
-        return tl::unexpected(fmt::format("--junit {}: that would overwrite a saved history", flags_.junit));
+        return std::unexpected(fmt::format("--junit {}: that would overwrite a saved history", flags_.junit));
       histories.emplace(file, std::move(*history));
     }
     std::vector<KindReport> reports;

@@ -127,12 +127,12 @@ Adapter<Record> node_adapter(const std::string& kind) {
 // A record holds every kind of data, so one adapter serves them all.
 class NodeReconciler : public Reconciler {
  public:
-  tl::expected<Answer, NoAnswer> ask(const Request& request) override {
+  std::expected<Answer, NoAnswer> ask(const Request& request) override {
     constexpr std::string_view kKinds[] = {"values",       "cart",        "counter",      "grow-only-counter",
                                            "add-wins-set", "mv-register", "lww-register", "laws",
                                            "grow-only-set"};
     if (std::ranges::find(kKinds, request.kind) == std::end(kKinds))
-      return tl::unexpected(NoAnswer{"the node has no " + std::string(request.kind), "unsupported kind"});
+      return std::unexpected(NoAnswer{"the node has no " + std::string(request.kind), "unsupported kind"});
     kind_ = request.kind;
     return records_.ask(request);
   }

@@ -77,10 +77,10 @@ class ProgramReconciler : public Reconciler {
 
   // Asks the program to describe itself. A program that does not know this request may crash or hang. So the request
   // goes to a throwaway process, and that process's input is closed right after the request.
-  tl::expected<void, std::string> fetch_description() {
+  std::expected<void, std::string> fetch_description() {
     if (!options_.describes) return {};
     const auto program = programs_.start(argv_, options_.timeout, {.quiet = true, .cancelled = options_.cancelled});
-    if (!program) return tl::unexpected(program.error());
+    if (!program) return std::unexpected(program.error());
     const auto answer = ask_json(*(*program), R"({"op":"describe"})", true);
     if (answer && answer->contains("kinds")) description_ = *answer;
     description_is_late_ = (*program)->timed_out() || (!answer && options_.cancelled && options_.cancelled());
@@ -90,18 +90,18 @@ class ProgramReconciler : public Reconciler {
   Json describe() override { return description_; }
   bool description_is_late() const override { return description_is_late_; }
 
-  tl::expected<Answer, NoAnswer> ask(const Request& request) override {
+  std::expected<Answer, NoAnswer> ask(const Request& request) override {
     const auto began = std::chrono::steady_clock::now();
     Process& process = processes_[options_.pure ? random_() % processes_.size() : 0];
     if (options_.pure && ++process.requests > kRequestsOfAPureProcess) process = {};
-    if (const auto started = start(process); !started) return tl::unexpected(NoAnswer{started.error(), "no start"});
+    if (const auto started = start(process); !started) return std::unexpected(NoAnswer{started.error(), "no start"});
     const std::string text = to_text(request);
     auto fields = ask_json(*process.program, text);
     if (!fields) {
       NoAnswer error = failure_of(process, request, fields.error());
       if (error.timed_out) waited_ += timeout();
       process = {};
-      return tl::unexpected(std::move(error));
+      return std::unexpected(std::move(error));
     }
     process.errors->take();
     slowest_ = std::max(slowest_, std::chrono::ceil<milliseconds>(std::chrono::steady_clock::now() - began));
@@ -128,10 +128,10 @@ class ProgramReconciler : public Reconciler {
     int requests = 0;
   };
 
-  tl::expected<void, std::string> start(Process& process) {
+  std::expected<void, std::string> start(Process& process) {
     if (process.program) return {};
     auto pipe = open_pipe();
-    if (!pipe) return tl::unexpected(pipe.error());
+    if (!pipe) return std::unexpected(pipe.error());
     process.errors = std::make_unique<ErrorPipe>(std::move(*pipe), manner_.quiet);
     const auto while_waiting = [this, errors = process.errors.get()] {
       errors->read();
@@ -139,7 +139,7 @@ class ProgramReconciler : public Reconciler {
     };
     auto started = programs_.start(
         argv_, timeout(), {.name = "the program", .cancelled = while_waiting, .errors = process.errors->writer()});
-    if (!started) return tl::unexpected(started.error());
+    if (!started) return std::unexpected(started.error());
     process.program = std::move(*started);
     return {};
   }
@@ -190,10 +190,10 @@ class ProgramReconciler : public Reconciler {
 
 }  // namespace
 
-tl::expected<std::unique_ptr<Reconciler>, std::string> make_program_reconciler(const std::vector<std::string>& argv,
-                                                                               const ProgramOptions& options) {
+std::expected<std::unique_ptr<Reconciler>, std::string> make_program_reconciler(const std::vector<std::string>& argv,
+                                                                                const ProgramOptions& options) {
   auto reconciler = std::make_unique<ProgramReconciler>(argv, options);
-  if (const auto fetched = reconciler->fetch_description(); !fetched) return tl::unexpected(fetched.error());
+  if (const auto fetched = reconciler->fetch_description(); !fetched) return std::unexpected(fetched.error());
   return reconciler;
 }
 

@@ -21,7 +21,7 @@ struct ProgramOptions {
   std::function<bool()> cancelled = {};  // polled while waiting for an answer
 };
 // argv[0] is searched on PATH. The error says why the program cannot be started.
-tl::expected<std::unique_ptr<Reconciler>, std::string> make_program_reconciler(const std::vector<std::string>& argv,
-                                                                               const ProgramOptions& options = {});
+std::expected<std::unique_ptr<Reconciler>, std::string> make_program_reconciler(const std::vector<std::string>& argv,
+                                                                                const ProgramOptions& options = {});
 
 }  // namespace harness::reconcile

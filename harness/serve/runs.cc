@@ -92,9 +92,9 @@ bool Runs::holds(const fs::path& path) const {
   return !error && std::mismatch(root.begin(), root.end(), place.begin(), place.end()).first == root.end();
 }
 
-tl::expected<Runs::File, std::string> Runs::open(const std::string& name) const {
+std::expected<Runs::File, std::string> Runs::open(const std::string& name) const {
   const auto missing = [&name] {
-    return tl::unexpected(fmt::format("there is no file \"{}\" in the results folder", name));
+    return std::unexpected(fmt::format("there is no file \"{}\" in the results folder", name));
   };
   const fs::path relative(name);
   const bool climbs = std::find(relative.begin(), relative.end(), "..") != relative.end();

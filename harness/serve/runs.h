@@ -2,10 +2,10 @@
 // read when it is first requested.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <map>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/value.h"
@@ -30,7 +30,7 @@ class Runs {
     int64_t size = 0;
   };
   // Opens a regular file inside the folder of saved runs. A link that leads out of that folder is refused.
-  tl::expected<File, std::string> open(const std::string& name) const;
+  std::expected<File, std::string> open(const std::string& name) const;
 
  private:
   bool holds(const std::filesystem::path& path) const;

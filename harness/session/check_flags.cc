@@ -37,7 +37,7 @@ using checkers::Value;
 constexpr std::string_view kModels[] = {"register",        "cas-register", "multi-register", "list-append", "mutex",
                                         "reentrant-mutex", "kv",           "queue",          "fifo-queue",  "stack"};
 
-tl::expected<void, std::string> take_model(const std::string& name, CheckOptions& how) {
+std::expected<void, std::string> take_model(const std::string& name, CheckOptions& how) {
   const bool of_keys = std::find(std::begin(kModels), std::end(kModels), name) != std::end(kModels);
   if (of_keys || checkers::transactions::model_named(name)) {
     (of_keys ? how.model : how.isolation) = name;
@@ -49,26 +49,26 @@ tl::expected<void, std::string> take_model(const std::string& name, CheckOptions
           ? std::vector{(std::filesystem::path(name.starts_with("./") ? "" : ".") / name).string()}
           : words_of(name);
   if (command.size() < 2 && name.find_first_of("./") == std::string::npos) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("unknown model \"{}\": choose from {}; for transactions, {}; or name a program, such as ./model.py",
                     name, fmt::join(kModels, ", "), fmt::join(checkers::transactions::model_names(), ", ")));
   }
   if (!how.only.empty() && std::find(how.only.begin(), how.only.end(), "linearizable") == how.only.end())
-    return tl::unexpected(fmt::format("--model {} has no effect: add --checker linearizable", name));
+    return std::unexpected(fmt::format("--model {} has no effect: add --checker linearizable", name));
   how.model = "program";
   how.step_model = start_model(command);
-  if (!how.step_model->failure().empty()) return tl::unexpected("--model: " + how.step_model->failure());
+  if (!how.step_model->failure().empty()) return std::unexpected("--model: " + how.step_model->failure());
   return {};
 }
 
 // Finds the history file in the folder of a run, made by this harness or by Jepsen.
-tl::expected<std::filesystem::path, std::string> history_in(const std::filesystem::path& folder) {
+std::expected<std::filesystem::path, std::string> history_in(const std::filesystem::path& folder) {
   constexpr const char* kNames[] = {"history.jsonl", "history.edn", "history.txt", "jepsen.log", "history.bincode"};
   std::error_code ignored;
   for (const char* name : kNames) {
     if (std::filesystem::exists(folder / name, ignored)) return folder / name;
   }
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("{} contains no history: there is no {}. If it has a file for each client of one run, join these "
                   "with cat and check the result",
                   folder.string(), fmt::join(kNames, ", no ")));
@@ -81,10 +81,10 @@ bool is_of_etcd_client(const std::filesystem::path& file) {
 
 // Reads a folder with a file for each client: etcd's client-N/operations.json and watch.json, or Cobra's TN.log. If the
 // folder has neither, the error is `otherwise`.
-tl::expected<checkers::PackedHistory, std::string> read_clients(const std::filesystem::path& folder,
-                                                                const checkers::Reading& how,
-                                                                checkers::RowAccount& rows,
-                                                                const std::string& otherwise) {
+std::expected<checkers::PackedHistory, std::string> read_clients(const std::filesystem::path& folder,
+                                                                 const checkers::Reading& how,
+                                                                 checkers::RowAccount& rows,
+                                                                 const std::string& otherwise) {
   std::vector<checkers::ClientFile> etcd, cobra;
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
@@ -97,18 +97,18 @@ tl::expected<checkers::PackedHistory, std::string> read_clients(const std::files
       cobra.push_back({path, ""});
   }
   std::vector<checkers::ClientFile>& files = etcd.empty() ? cobra : etcd;
-  if (files.empty()) return tl::unexpected(otherwise);
+  if (files.empty()) return std::unexpected(otherwise);
   std::ranges::sort(files, {}, [](const auto& file) { return std::pair(file.name.size(), file.name); });
   for (checkers::ClientFile& file : files) {
     if (!std::filesystem::is_regular_file(file.name, error) && !error)
-      return tl::unexpected(file.name + " is not a readable file");
+      return std::unexpected(file.name + " is not a readable file");
     auto bytes = read_file(file.name);
-    if (!bytes) return tl::unexpected(bytes.error());
+    if (!bytes) return std::unexpected(bytes.error());
     file.bytes = std::move(*bytes);
   }
   if (!etcd.empty()) return checkers::read_etcd_report(files, how, rows);
   if (rows.given.has_flags)
-    return tl::unexpected(std::string("flags that change how fields are interpreted do not apply to Cobra logs"));
+    return std::unexpected(std::string("flags that change how fields are interpreted do not apply to Cobra logs"));
   return checkers::read_cobra_logs(files, how);
 }
 
@@ -131,8 +131,8 @@ void add_poll_results(checkers::PackedHistory& history, const std::filesystem::p
 }
 
 // Reads a file or a folder. If the history is one file in a folder, `path` becomes that file.
-tl::expected<checkers::PackedHistory, std::string> read_path(std::filesystem::path& path, const checkers::Reading& how,
-                                                             checkers::RowAccount& rows) {
+std::expected<checkers::PackedHistory, std::string> read_path(std::filesystem::path& path, const checkers::Reading& how,
+                                                              checkers::RowAccount& rows) {
   if (std::error_code ignored; std::filesystem::is_directory(path, ignored)) {
     auto found = history_in(path);
     if (!found) return read_clients(path, how, rows, found.error());
@@ -141,8 +141,8 @@ tl::expected<checkers::PackedHistory, std::string> read_path(std::filesystem::pa
   std::ifstream stream(path, std::ios::binary);
   if (!stream) return errno_error("cannot read " + path.string());
   if (is_of_etcd_client(path) && how.format.empty())
-    return tl::unexpected(path.string() +
-                          " contains the operations of only one client: pass the folder of the whole report");
+    return std::unexpected(path.string() +
+                           " contains the operations of only one client: pass the folder of the whole report");
   auto history = checkers::read_named(stream, path.string(), how, rows);
   if (history) add_poll_results(*history, path, how, rows.given);
   return history;
@@ -150,7 +150,7 @@ tl::expected<checkers::PackedHistory, std::string> read_path(std::filesystem::pa
 
 }  // namespace
 
-tl::expected<size_t, std::string> parse_bytes(std::string_view text) {
+std::expected<size_t, std::string> parse_bytes(std::string_view text) {
   static const std::pair<std::string_view, double> kUnits[] = {{"", 1},
                                                                {"B", 1},
                                                                {"K", 1 << 10},
@@ -172,21 +172,21 @@ tl::expected<size_t, std::string> parse_bytes(std::string_view text) {
       if (name == unit && number * factor < 1e15) return static_cast<size_t>(number * factor);
     }
   }
-  return tl::unexpected(fmt::format("\"{}\" is not an amount of memory: write it like 512MB or 4GB", text));
+  return std::unexpected(fmt::format("\"{}\" is not an amount of memory: write it like 512MB or 4GB", text));
 }
 
-tl::expected<Value, std::string> parse_value(const std::string& text) {
+std::expected<Value, std::string> parse_value(const std::string& text) {
   if (auto value = checkers::parse_json(text)) return std::move(*value);
   checkers::EdnReader edn(text);
   auto form = edn.read();
   if (!form || edn.peek() != '\0' || !edn.at_end())
-    return tl::unexpected(fmt::format("\"{}\" is not a valid value: write it as JSON or EDN", text));
+    return std::unexpected(fmt::format("\"{}\" is not a valid value: write it as JSON or EDN", text));
   const checkers::Notation* notation = form->notation();
   if (notation != nullptr && notation->kind == checkers::Notation::Kind::kSymbol) return Value(form->string());
   return std::move(*form);
 }
 
-tl::expected<checkers::Quorums, std::string> parse_quorums(const std::string& text) {
+std::expected<checkers::Quorums, std::string> parse_quorums(const std::string& text) {
   constexpr int kMost = 1'000'000;
   std::vector<int> numbers;
   for (const std::string& word : comma_list(text)) {
@@ -196,7 +196,7 @@ tl::expected<checkers::Quorums, std::string> parse_quorums(const std::string& te
   const bool whole = numbers.size() == 3 && std::all_of(numbers.begin(), numbers.end(), possible) &&
                      text == fmt::format("{}", fmt::join(numbers, ","));
   if (!whole || numbers[1] > numbers[0] || numbers[2] > numbers[0])
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("\"{}\" is not a valid N,R,W: write it like 3,2,2, with R and W at most N", text));
   return checkers::Quorums{numbers[0], numbers[1], numbers[2]};
 }
@@ -216,40 +216,40 @@ checkers::Value initial_for(const Source& source, const checkers::Value& initial
   return rounded;
 }
 
-tl::expected<CheckOptions, std::string> check_options_of(const CheckFlags& flags, Workers& workers) {
+std::expected<CheckOptions, std::string> check_options_of(const CheckFlags& flags, Workers& workers) {
   for (const std::string& name : flags.checkers) {
     if (auto known = check_name("checker", name, checkers::all_checkers()); !known)
-      return tl::unexpected(known.error());
+      return std::unexpected(known.error());
   }
   CheckOptions how;
   how.only = flags.checkers;
   if (flags.model) {
-    if (auto taken = take_model(*flags.model, how); !taken) return tl::unexpected(taken.error());
+    if (auto taken = take_model(*flags.model, how); !taken) return std::unexpected(taken.error());
   }
   if (flags.initial) {
     auto initial = parse_value(*flags.initial);
-    if (!initial) return tl::unexpected("--initial " + initial.error());
+    if (!initial) return std::unexpected("--initial " + initial.error());
     how.initial = std::move(*initial);
   }
   how.negative_balances = flags.negative_balances;
   if (flags.quorums) {
     const auto quorums = parse_quorums(*flags.quorums);
-    if (!quorums) return tl::unexpected("--quorums " + quorums.error());
+    if (!quorums) return std::unexpected("--quorums " + quorums.error());
     how.quorums = *quorums;
   }
   if (flags.time_budget) {
     const auto budget = parse_duration(*flags.time_budget);
-    if (!budget) return tl::unexpected("--time-budget " + budget.error());
+    if (!budget) return std::unexpected("--time-budget " + budget.error());
     how.time_budget = *budget;
   }
   if (flags.memory_budget) {
     const auto budget = parse_bytes(*flags.memory_budget);
-    if (!budget) return tl::unexpected("--memory-budget " + budget.error());
+    if (!budget) return std::unexpected("--memory-budget " + budget.error());
     how.memory_budget_bytes = *budget;
   }
   for (const std::string& pattern : flags.log_patterns) {
     if (std::string why = checkers::pattern_error(pattern); !why.empty())
-      return tl::unexpected(fmt::format("--log-pattern \"{}\": {}", pattern, why));
+      return std::unexpected(fmt::format("--log-pattern \"{}\": {}", pattern, why));
   }
   how.log_patterns = flags.log_patterns;
   if (!flags.log_patterns.empty()) {
@@ -257,7 +257,7 @@ tl::expected<CheckOptions, std::string> check_options_of(const CheckFlags& flags
     const std::filesystem::path history = flags.history;
     std::error_code ignored;
     auto logs = read_logs(std::filesystem::is_directory(history, ignored) ? history : history.parent_path());
-    if (!logs) return tl::unexpected("--log-pattern: " + logs.error());
+    if (!logs) return std::unexpected("--log-pattern: " + logs.error());
     how.logs = std::move(*logs);
   }
   lend_machine(how, workers);
@@ -273,10 +273,10 @@ Export export_asked_for(const checkers::CheckOptions& how) {
   return how.model.empty() && (how.only.empty() || of_a_run) ? Export::kAsRun : Export::kAsJepsens;
 }
 
-tl::expected<Source, RunError> read_source(const SourceFlags& flags, Workers& workers,
-                                           checkers::ProgressMeter::Progress progress, Export as, bool for_program) {
+std::expected<Source, RunError> read_source(const SourceFlags& flags, Workers& workers,
+                                            checkers::ProgressMeter::Progress progress, Export as, bool for_program) {
   const std::string &from = flags.history, format = flags.format.value_or("");
-  const auto bad = [](std::string reason) { return tl::unexpected(RunError{kBadArguments, std::move(reason)}); };
+  const auto bad = [](std::string reason) { return std::unexpected(RunError{kBadArguments, std::move(reason)}); };
   if (auto known = check_name("format", format, checkers::history_formats()); !known && !format.empty())
     return bad(known.error());
   const bool standard_input = from == "-";
@@ -298,7 +298,7 @@ tl::expected<Source, RunError> read_source(const SourceFlags& flags, Workers& wo
   source.name = standard_input ? "standard input" : file.string();
   if (!history) {
     if (Signals::interrupted())
-      return tl::unexpected(RunError{
+      return std::unexpected(RunError{
           checkers::exit_code(checkers::Verdict::kUnknown),
           fmt::format("interrupted by {} while reading {}: nothing was checked", Signals::name(), source.name)});
     return bad(history.error());

@@ -2,10 +2,10 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/check_options.h"
@@ -42,17 +42,17 @@ struct CheckFlags : SourceFlags {
 };
 
 // "4GB", "512M", "1GiB" (all in powers of 1024), or plain bytes.
-tl::expected<size_t, std::string> parse_bytes(std::string_view text);
+std::expected<size_t, std::string> parse_bytes(std::string_view text);
 
 // Parses a value in JSON or EDN syntax. An unquoted word is taken as a string.
-tl::expected<checkers::Value, std::string> parse_value(const std::string& text);
+std::expected<checkers::Value, std::string> parse_value(const std::string& text);
 
 // "3,2,2": N, R and W.
-tl::expected<checkers::Quorums, std::string> parse_quorums(const std::string& text);
+std::expected<checkers::Quorums, std::string> parse_quorums(const std::string& text);
 
 // Builds the checkers' options from the flags, and gives the checkers threads, a clock and a way to notice ctrl-C.
 // `workers` must outlive the result. The error names the flag and its allowed values.
-tl::expected<checkers::CheckOptions, std::string> check_options_of(const CheckFlags& flags, Workers& workers);
+std::expected<checkers::CheckOptions, std::string> check_options_of(const CheckFlags& flags, Workers& workers);
 
 // A history from a file, from the folder of a run (of this harness or of Jepsen), or from standard input ("-").
 struct Source : checkers::HistoryOrigin {
@@ -67,8 +67,8 @@ enum class Export { kAsRun, kAsJepsens };
 // The latter if the user names a consistency model, or names only checkers that are meant for other tools' histories.
 Export export_asked_for(const checkers::CheckOptions& how);
 // After ctrl-C the error has the exit code of an unknown verdict.
-tl::expected<Source, RunError> read_source(const SourceFlags& flags, Workers& workers,
-                                           checkers::ProgressMeter::Progress progress, Export as = Export::kAsRun,
-                                           bool for_program = false);
+std::expected<Source, RunError> read_source(const SourceFlags& flags, Workers& workers,
+                                            checkers::ProgressMeter::Progress progress, Export as = Export::kAsRun,
+                                            bool for_program = false);
 
 }  // namespace harness

@@ -20,14 +20,14 @@ std::vector<std::string> nemeses_that_draw(nemesis::FaultEvent::Action action, s
 
 }  // namespace
 
-tl::expected<nemesis::Schedule, std::string> schedule_of(const RunSettings& settings) {
+std::expected<nemesis::Schedule, std::string> schedule_of(const RunSettings& settings) {
   if (settings.schedule) return *settings.schedule;
   if (settings.given_faults) return nemesis::Schedule{"", *settings.given_faults, {}};
   return nemesis::draw_schedule(nemesis_settings(settings));
 }
 
-tl::expected<std::vector<std::string>, std::string> leave_out_impossible(RunSettings& settings,
-                                                                         nemesis::Schedule& schedule, Hosts& hosts) {
+std::expected<std::vector<std::string>, std::string> leave_out_impossible(RunSettings& settings,
+                                                                          nemesis::Schedule& schedule, Hosts& hosts) {
   std::set<nemesis::FaultEvent::Action> actions;
   for (const nemesis::FaultEvent& fault : schedule.faults) actions.insert(fault.action);
   std::vector<std::string> refusals;
@@ -41,7 +41,7 @@ tl::expected<std::vector<std::string>, std::string> leave_out_impossible(RunSett
     if (refused.empty()) refused.emplace_back(nemesis::to_string(action));
     const std::string error =
         fmt::format("nemesis {} is not possible here: {}", fmt::join(refused, ","), prepared.error());
-    if (!may_leave_out) return tl::unexpected(error);
+    if (!may_leave_out) return std::unexpected(error);
     for (const std::string& name : refused) {
       std::erase(settings.nemeses, name);
       settings.nemeses_left_out.push_back(name + " (not possible on these hosts)");
@@ -51,7 +51,7 @@ tl::expected<std::vector<std::string>, std::string> leave_out_impossible(RunSett
   if (refusals.empty()) return refusals;
   if (settings.nemeses.empty()) settings.nemeses = {"none"};
   auto drawn = schedule_of(settings);
-  if (!drawn) return tl::unexpected(drawn.error());
+  if (!drawn) return std::unexpected(drawn.error());
   schedule = std::move(*drawn);
   return refusals;
 }

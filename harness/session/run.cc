@@ -77,7 +77,7 @@ class Run {
   Run(const System& system, Terminal& terminal, Detail detail, SteadyClock::time_point began)
       : system_(system), terminal_(terminal), detail_(detail), began_(began), progress_(terminal, detail) {}
 
-  tl::expected<RunResult, RunError> execute(const RunSettings& asked, const Fallback& fallback);
+  std::expected<RunResult, RunError> execute(const RunSettings& asked, const Fallback& fallback);
   const std::filesystem::path& directory() const { return directory_; }
 
  private:
@@ -86,7 +86,7 @@ class Run {
   Phases::Watcher watcher();
   Session::Status start_nodes();
   checkers::Judgement judge(const checkers::History& history);
-  tl::expected<RunResult, RunError> conclude(const Fallback& fallback);
+  std::expected<RunResult, RunError> conclude(const Fallback& fallback);
   std::string write_report(const checkers::History& history, const checkers::Judgement& judgement,
                            const std::vector<WitnessStory>& stories) const;
   Value facts(const checkers::History& history) const;
@@ -118,19 +118,19 @@ class Run {
   int64_t calm_timeouts_ = 0;
 };
 
-tl::expected<RunResult, RunError> Run::execute(const RunSettings& asked, const Fallback& fallback) {
-  if (auto done = prepare(asked); !done) return tl::unexpected(done.error());
+std::expected<RunResult, RunError> Run::execute(const RunSettings& asked, const Fallback& fallback) {
+  if (auto done = prepare(asked); !done) return std::unexpected(done.error());
   Session::Status done = start_nodes();
   if (done) done = session_->run_phases();
   if (fallback.possible && !Signals::interrupted()) {
     const std::string why = session_->testbed().runaway();
-    if (!why.empty()) return tl::unexpected(RunError{kBadArguments, why, true});
+    if (!why.empty()) return std::unexpected(RunError{kBadArguments, why, true});
   }
   if (!done) {
     if (done.error().needs_real_time) keep_schedule_of_refusal();
     const std::string note = protection_note(session_->testbed());
     if (!note.empty()) done.error().message += "\n" + note;
-    return tl::unexpected(done.error());
+    return std::unexpected(done.error());
   }
   const bool stay = settings().keep_running && session_->is_complete();
   if (!stay) session_->stop_nodes();
@@ -147,10 +147,10 @@ void Run::keep_schedule_of_refusal() {
 
 Session::Status Run::prepare(const RunSettings& asked) {
   auto schedule = schedule_of(asked);
-  if (!schedule) return tl::unexpected(RunError{kBadArguments, schedule.error()});
+  if (!schedule) return std::unexpected(RunError{kBadArguments, schedule.error()});
   auto directory =
       create_run_directory(asked.store, run_name(asked.workload, asked.nemeses), std::chrono::system_clock::now());
-  if (!directory) return tl::unexpected(RunError{kBadArguments, "--store: " + directory.error()});
+  if (!directory) return std::unexpected(RunError{kBadArguments, "--store: " + directory.error()});
   directory_ = std::move(*directory);
 
   auto session = Session::create(asked, system_,
@@ -158,7 +158,7 @@ Session::Status Run::prepare(const RunSettings& asked) {
                                   .history = directory_ / "history.jsonl",
                                   .nodes = directory_ / "nodes",
                                   .watcher = watcher()});
-  if (!session) return tl::unexpected(session.error());
+  if (!session) return std::unexpected(session.error());
   session_ = std::move(*session);
   if (session_->testbed().trace_hash()) began_ = session_->environment().loop.now();
   if (maelstrom::Cluster* programs = session_->testbed().programs())
@@ -194,7 +194,7 @@ Session::Status Run::start_nodes() {
     started.error().message += fmt::format("{}\nall logs: see {}", log_ends(logs, phases().silent()), shown(logs));
   }
   if (started && Signals::interrupted())
-    return tl::unexpected(RunError{checkers::exit_code(Verdict::kUnknown), "interrupted before the nodes answered"});
+    return std::unexpected(RunError{checkers::exit_code(Verdict::kUnknown), "interrupted before the nodes answered"});
   return started;
 }
 
@@ -216,13 +216,13 @@ checkers::Judgement Run::judge(const checkers::History& history) {
   return judgement;
 }
 
-tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
+std::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
   if (program_output_) program_output_->print_new_logs();
   // A replay is meant to show what its whole schedule does.
   if (settings().schedule && memory_.has_ended_load() && session_->is_complete())
     session_->recorder().phase(std::string(checkers::kStoppedEarly));
   const auto history = session_->finish();
-  if (!history) return tl::unexpected(history.error());
+  if (!history) return std::unexpected(history.error());
   protected_ = session_->testbed().protected_paths();
   beyond_disk_ = files_beyond_disk(system_, session_->testbed());
   if (!settings().sim) calm_timeouts_ = timeouts_without_fault(*history, settings().cluster.request_timeout);
@@ -236,7 +236,7 @@ tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
   checkers::Judgement judgement = judge(*history);
   if (fallback.objection && !session_->testbed().over_budget()) {
     const std::string why = fallback.objection(*session_->testbed().said(), judgement.verdict);
-    if (!why.empty()) return tl::unexpected(RunError{kBadArguments, why, true});
+    if (!why.empty()) return std::unexpected(RunError{kBadArguments, why, true});
   }
   const std::vector<WitnessStory> stories =
       tell_witnesses(*history, judgement, directory_, session_->recorder().clock_zero().time_since_epoch());
@@ -252,7 +252,7 @@ tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
   result.json = pretty_json(json);
   auto written = exported.get();
   if (written) written = write_file(directory_ / "results.json", result.json);
-  if (!written) return tl::unexpected(RunError{kHarnessFailed, written.error()});
+  if (!written) return std::unexpected(RunError{kHarnessFailed, written.error()});
 
   if (Dashboard* dashboard = session_->dashboard()) {
     Progress::State over;
@@ -378,8 +378,8 @@ void Run::keep_running() {
 
 }  // namespace
 
-tl::expected<RunResult, RunError> run(const RunSettings& settings, const System& system, Terminal& terminal,
-                                      SteadyClock::time_point began, const Fallback& fallback) {
+std::expected<RunResult, RunError> run(const RunSettings& settings, const System& system, Terminal& terminal,
+                                       SteadyClock::time_point began, const Fallback& fallback) {
   Run one(system, terminal, settings.verbose ? Detail::kFull : Detail::kBrief, began);
   auto result = one.execute(settings, fallback);
   if (!result) result.error().directory = one.directory();

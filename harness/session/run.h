@@ -2,10 +2,10 @@
 // When `run` returns, no node, namespace or firewall rule is left, whatever happened.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/verdict.h"
@@ -37,7 +37,7 @@ struct Fallback {
 
 // The calling process must have one thread, and Signals must be installed. `settings` are validated and have a seed.
 // `began` is when this process started; the set-up time is measured from it.
-tl::expected<RunResult, RunError> run(const RunSettings& settings, const System& system, Terminal& terminal,
-                                      SteadyClock::time_point began, const Fallback& fallback = {});
+std::expected<RunResult, RunError> run(const RunSettings& settings, const System& system, Terminal& terminal,
+                                       SteadyClock::time_point began, const Fallback& fallback = {});
 
 }  // namespace harness

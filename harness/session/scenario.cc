@@ -47,7 +47,7 @@ void Scenario::take_turn() {
   if (const auto obeyed = obey(answer); !obeyed) program_.reject(obeyed.error());
 }
 
-tl::expected<void, std::string> Scenario::obey(const checkers::Value& answer) {
+std::expected<void, std::string> Scenario::obey(const checkers::Value& answer) {
   using enum checkers::Assertion::State;
   if (const int64_t until = answer["until"].integer(); until > 0) {
     const checkers::Nanos time = std::min<checkers::Nanos>(checkers::Nanos(until), 2 * session_.settings().time_limit);
@@ -60,7 +60,7 @@ tl::expected<void, std::string> Scenario::obey(const checkers::Value& answer) {
             ? value.is_int()
             : (field == "end" || field == "why" || field == "key" || field == "item") && value.is_string();
     if (!fits)
-      return tl::unexpected(
+      return std::unexpected(
           fmt::format("an answer cannot have \"{}\":{}", field, abbreviated(checkers::to_json(value))));
   }
   for (const checkers::Value& line : answer["do"].list()) {
@@ -71,14 +71,14 @@ tl::expected<void, std::string> Scenario::obey(const checkers::Value& answer) {
   }
   if (answer["end"].is_null()) return {};
   const std::string& outcome = answer["end"].string();
-  return check_word("end", outcome, {"happened", "missed", "failed"}).map([&] {
+  return check_word("end", outcome, {"happened", "missed", "failed"}).transform([&] {
     end(outcome == "happened" ? kReached : outcome == "missed" ? kUndecided : kFailed, answer["why"].string(), answer);
   });
 }
 
-tl::expected<void, std::string> Scenario::carry_out(const std::string& line) {
+std::expected<void, std::string> Scenario::carry_out(const std::string& line) {
   const auto refuse = [&line](const std::string& why) {
-    return tl::unexpected(fmt::format("\"{}\": {}", abbreviated(line), why));
+    return std::unexpected(fmt::format("\"{}\": {}", abbreviated(line), why));
   };
   const std::chrono::duration<double> now = session_.recorder().now();
   const auto parsed = nemesis::parse_schedule(fmt::format("@{:.3f}s {}", now.count(), on_one_line(line)));
@@ -97,12 +97,12 @@ tl::expected<void, std::string> Scenario::carry_out(const std::string& line) {
   return {};
 }
 
-tl::expected<void, std::string> Scenario::send(const checkers::Value& message) {
+std::expected<void, std::string> Scenario::send(const checkers::Value& message) {
   const std::vector<Host>& hosts = session_.environment().hosts.hosts();
   const auto host = std::ranges::find(hosts, message["dest"].string(), &Host::name);
   if (host == hosts.end() || !message["body"].is_map())
-    return tl::unexpected(R"(a message needs a node as "dest" and an object as "body": )" +
-                          abbreviated(checkers::to_json(message)));
+    return std::unexpected(R"(a message needs a node as "dest" and an object as "body": )" +
+                           abbreviated(checkers::to_json(message)));
   connections_.push_back(session_.environment().connector.connect(*host, {}, 0));
   connections_.back()->send({checkers::to_json(checkers::Map{{"f", "deliver"}, {"value", message["body"]}})},
                             session_.settings().cluster.request_timeout, [](const Connection::Outcome&) {});

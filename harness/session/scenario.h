@@ -26,9 +26,9 @@ class Scenario {
 
  private:
   void take_turn();
-  tl::expected<void, std::string> obey(const checkers::Value& answer);
-  tl::expected<void, std::string> carry_out(const std::string& line);
-  tl::expected<void, std::string> send(const checkers::Value& message);
+  std::expected<void, std::string> obey(const checkers::Value& answer);
+  std::expected<void, std::string> carry_out(const std::string& line);
+  std::expected<void, std::string> send(const checkers::Value& message);
   void end(checkers::Assertion::State outcome, const std::string& why, const checkers::Value& answer = {});
 
   const Session& session_;

@@ -31,10 +31,10 @@
 
 namespace harness {
 
-tl::expected<std::unique_ptr<Session>, RunError> Session::create(RunSettings settings, const System& system,
-                                                                 Options options) {
+std::expected<std::unique_ptr<Session>, RunError> Session::create(RunSettings settings, const System& system,
+                                                                  Options options) {
   auto session = std::make_unique<Session>(std::move(settings), system);
-  if (auto ready = session->set_up(std::move(options)); !ready) return tl::unexpected(ready.error());
+  if (auto ready = session->set_up(std::move(options)); !ready) return std::unexpected(ready.error());
   return session;
 }
 
@@ -49,7 +49,7 @@ Session::Status Session::make_testbed(const Options& options) {
   const auto keep = [this](std::unique_ptr<Testbed> made) { testbed_ = std::move(made); };
   const auto as_refusal = [](std::string why) { return RunError{kBadArguments, std::move(why)}; };
   const auto attach = [&](std::unique_ptr<SimulatedTestbed> made) {
-    return made->attach(settings_, options.nodes, on_exit).map([&] { keep(std::move(made)); });
+    return made->attach(settings_, options.nodes, on_exit).transform([&] { keep(std::move(made)); });
   };
   const std::filesystem::path results = options.history.parent_path();
   std::optional<GuardScope> plan = guard_scope(settings_, system_, results.empty() ? options.nodes : results);
@@ -58,17 +58,17 @@ Session::Status Session::make_testbed(const Options& options) {
     case TestbedKind::kBuiltIn:
       return attach(make_built_in_testbed(settings_));
     case TestbedKind::kMaelstrom:
-      return FileGuard::create(plan).map_error(as_refusal).and_then([&](FileGuard guard) {
+      return FileGuard::create(plan).transform_error(as_refusal).and_then([&](FileGuard guard) {
         return attach(make_maelstrom_testbed(settings_, options.nodes, std::move(guard)));
       });
     case TestbedKind::kServers:
-      return make_server_testbed(settings_, system_, options.nodes, plan, on_exit).map(keep);
+      return make_server_testbed(settings_, system_, options.nodes, plan, on_exit).transform(keep);
     case TestbedKind::kReal:
       break;
   }
   auto real = RealTestbed::create(settings_, system_, options.nodes, plan, on_exit, note_);
   if (real) real_loop_ = &(*real)->loop();
-  return std::move(real).map(keep);
+  return std::move(real).transform(keep);
 }
 
 Session::Status Session::set_up(Options options) {
@@ -78,7 +78,7 @@ Session::Status Session::set_up(Options options) {
   if (settings_.dashboard) {  // open the dashboard's port before switching to another network namespace
     auto opened = http::Listener::open(*settings_.dashboard);
     if (!opened)
-      return tl::unexpected(
+      return std::unexpected(
           RunError{kBadArguments, (options.playground ? "--listen: " : "--dashboard: ") + opened.error()});
     listener.emplace(std::move(*opened));
   }
@@ -86,7 +86,7 @@ Session::Status Session::set_up(Options options) {
   if (Status made = make_testbed(options); !made) return made;
   if (!settings_.trace.empty()) testbed_->trace().open(settings_.trace);
   if (!testbed_->trace())
-    return tl::unexpected(RunError{kBadArguments, errno_text("--trace: cannot write " + settings_.trace.string())});
+    return std::unexpected(RunError{kBadArguments, errno_text("--trace: cannot write " + settings_.trace.string())});
   const Environment& environment = environment_.emplace(testbed_->environment());
   if (real_loop_ != nullptr || world_of(settings_, system_).testbed == TestbedKind::kServers) {
     const Host& any = environment.hosts.hosts().front();
@@ -96,13 +96,13 @@ Session::Status Session::set_up(Options options) {
   if (!options.history.empty() && !options.nodes.empty()) record_log_times(options.nodes);
 
   const auto refusals = leave_out_impossible(settings_, options.schedule, environment.hosts);
-  if (!refusals) return tl::unexpected(RunError{kBadArguments, refusals.error()});
+  if (!refusals) return std::unexpected(RunError{kBadArguments, refusals.error()});
   for (const std::string& refusal : *refusals) note_("left out: " + refusal);
 
   auto recorder = options.history.empty()
                       ? std::make_unique<Recorder>(test_info(settings_, system_), environment.loop)
                       : Recorder::create(options.history, test_info(settings_, system_), environment.loop);
-  if (!recorder) return tl::unexpected(failure(recorder.error()));
+  if (!recorder) return std::unexpected(failure(recorder.error()));
   recorder_ = std::move(*recorder);
   if (settings_.live) recorder_->check_live();
   phases_ = std::make_unique<Phases>(RunContext::Inputs{settings_, system_, run_plan(settings_, system_), environment,
@@ -170,17 +170,17 @@ RunError Session::failure(std::string message) const {
 
 Session::Status Session::start_nodes() {
   const auto started = phases_->start_nodes();
-  if (!lost_.empty()) return tl::unexpected(failure(lost_.front()));
+  if (!lost_.empty()) return std::unexpected(failure(lost_.front()));
   failed_moves_.nodes_have_started(testbed_->guard());
   if (const std::string move = failed_moves_.note(); !started && !move.empty())
-    return tl::unexpected(RunError{kBadArguments, started.error() + "\n" + move});
+    return std::unexpected(RunError{kBadArguments, started.error() + "\n" + move});
   if (!started) {
     const auto& images = system_.traits().images;
     std::string advice = (images ? images->advice : "") + testbed_->advice_for_failed_start();
     if (const std::string note = read_only_note(*testbed_); !note.empty()) advice += "\n" + note;
-    return tl::unexpected(failure(started.error() + (Signals::interrupted() ? "" : advice)));
+    return std::unexpected(failure(started.error() + (Signals::interrupted() ? "" : advice)));
   }
-  if (!testbed_->refusal().empty()) return tl::unexpected(failure(""));
+  if (!testbed_->refusal().empty()) return std::unexpected(failure(""));
   return {};
 }
 
@@ -188,11 +188,11 @@ Session::Status Session::run_phases() {
   if (!system_.traits().folder.empty())
     assertions_ = std::make_unique<StoreAssertions>(environment_->loop, *recorder_, *testbed_, system_.traits());
   if (monitors_) monitors_->before_main_phase();
-  if (auto done = phases_->main_phase(); !done) return tl::unexpected(failure(done.error()));
+  if (auto done = phases_->main_phase(); !done) return std::unexpected(failure(done.error()));
   if (monitors_) monitors_->after_main_phase();
   phases_->heal();
   if (std::string why = phases_->workload_failure(); !why.empty() && !Signals::interrupted())
-    return tl::unexpected(RunError{kBadArguments, std::move(why)});
+    return std::unexpected(RunError{kBadArguments, std::move(why)});
   OutsideFiles outside(settings_, system_, *testbed_);
   outside.remember_in(*recorder_);
   phases_->settle_and_test_recovery();
@@ -200,7 +200,7 @@ Session::Status Session::run_phases() {
   if (!phases_->ended()) testbed_->after_phases();
   if (monitors_) monitors_->finish();
   complete_ = !phases_->ended() && !phases_->stopped_early();
-  if (!testbed_->refusal().empty()) return tl::unexpected(failure(""));
+  if (!testbed_->refusal().empty()) return std::unexpected(failure(""));
   return {};
 }
 
@@ -212,7 +212,7 @@ void Session::stop_nodes() {
   });
 }
 
-tl::expected<checkers::History, RunError> Session::finish() {
+std::expected<checkers::History, RunError> Session::finish() {
   environment_->loop.on_tick(nullptr);
   if (log_times_) log_times_->finish();
   for (checkers::NodeExit& broken : testbed_->broken_rules()) recorder_->add(std::move(broken));
@@ -228,8 +228,8 @@ tl::expected<checkers::History, RunError> Session::finish() {
   finished_ = true;
   if (testbed_->trace().is_open()) testbed_->trace().close();
   if (!testbed_->trace())
-    return tl::unexpected(RunError{kHarnessFailed, errno_text("--trace: cannot write " + settings_.trace.string())});
-  return recorder_->finish().map_error([this](const std::string& why) { return failure(why); });
+    return std::unexpected(RunError{kHarnessFailed, errno_text("--trace: cannot write " + settings_.trace.string())});
+  return recorder_->finish().transform_error([this](const std::string& why) { return failure(why); });
 }
 
 checkers::Judgement Session::judge(const checkers::History& history, size_t threads, checkers::CheckOptions how) const {

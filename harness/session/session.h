@@ -5,12 +5,12 @@
 //   create → start_nodes → run_phases → stop_nodes → finish → judge
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/verdict.h"
@@ -39,12 +39,12 @@ class Session {
     // For a session without `history`: creates a folder for the store's files, if they have to be saved.
     std::function<std::filesystem::path()> run_folder = nullptr;
   };
-  using Status = tl::expected<void, RunError>;
+  using Status = std::expected<void, RunError>;
 
   // `settings` must be valid. For real nodes the calling process must have one thread. Destroying the session leaves
   // no node, namespace or firewall rule behind.
-  static tl::expected<std::unique_ptr<Session>, RunError> create(RunSettings settings, const System& system,
-                                                                 Options options);
+  static std::expected<std::unique_ptr<Session>, RunError> create(RunSettings settings, const System& system,
+                                                                  Options options);
   Session(RunSettings settings, const System& system);
   ~Session();
 
@@ -55,7 +55,7 @@ class Session {
   void stop_nodes();
   // Closes and returns the history, which records whether the run was complete. Node exits after this call are reported
   // to the watcher, but not recorded.
-  tl::expected<checkers::History, RunError> finish();
+  std::expected<checkers::History, RunError> finish();
   // Checks the history as `harness check` does, until the time budget is used up or ctrl-C is pressed. If `threads` is
   // 0, one thread per processor is used.
   checkers::Judgement judge(const checkers::History& history, size_t threads, checkers::CheckOptions how = {}) const;

@@ -18,7 +18,7 @@ RunFlag range(RunFlag flag, std::chrono::microseconds WorldSettings::*shortest,
               std::chrono::microseconds WorldSettings::*longest) {
   flag.read = [shortest, longest, name = flag.name](RunSettings& settings, const std::string& typed) -> Checked {
     const auto ends = parse_range(typed);
-    if (!ends) return tl::unexpected(fmt::format("--{} {}", name, ends.error()));
+    if (!ends) return std::unexpected(fmt::format("--{} {}", name, ends.error()));
     settings.world.*shortest = ends->first;
     settings.world.*longest = ends->second;
     return {};
@@ -41,7 +41,7 @@ Checked read_share(RunSettings& settings, const std::string& text) {
     const bool good = wrong == std::errc() && rest == end && share.of <= kMostParts;
     if (good && share.part < share.of) return {};
   }
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("--sim-drawn \"{}\": expected PART/OF, such as 3/8, where PART is less than OF and OF is at most {}",
                   text, kMostParts));
 }
@@ -55,15 +55,15 @@ Checked check_quorums(const RunSettings& s) {
       !in_range) {
     return in_range;
   }
-  if (c.replicas > s.nodes) return tl::unexpected(fmt::format("replicas {} exceeds nodes {}", c.replicas, s.nodes));
+  if (c.replicas > s.nodes) return std::unexpected(fmt::format("replicas {} exceeds nodes {}", c.replicas, s.nodes));
   if (c.read_quorum > c.replicas) {
-    return tl::unexpected(fmt::format("read_quorum {} exceeds replicas {}", c.read_quorum, c.replicas));
+    return std::unexpected(fmt::format("read_quorum {} exceeds replicas {}", c.read_quorum, c.replicas));
   }
   if (c.write_quorum > c.replicas) {
-    return tl::unexpected(fmt::format("write_quorum {} exceeds replicas {}", c.write_quorum, c.replicas));
+    return std::unexpected(fmt::format("write_quorum {} exceeds replicas {}", c.write_quorum, c.replicas));
   }
   if (c.linearizable() && (c.read_quorum != majority(c.replicas) || c.write_quorum != majority(c.replicas))) {
-    return tl::unexpected(fmt::format(
+    return std::unexpected(fmt::format(
         "read_quorum {} and write_quorum {} have no effect: --lin always uses a majority, {} of {} replicas",
         c.read_quorum, c.write_quorum, majority(c.replicas), c.replicas));
   }
@@ -74,13 +74,13 @@ Checked check_upgrade(const RunSettings& s) {
   if (s.upgrade_from.empty()) return {};
   if (access(s.upgrade_from.c_str(), X_OK) != 0) return errno_error("--upgrade-from " + s.upgrade_from);
   if (std::error_code ignored; std::filesystem::is_regular_file(s.upgrade_from, ignored)) return {};
-  return tl::unexpected(fmt::format("--upgrade-from {} is not an executable file", s.upgrade_from));
+  return std::unexpected(fmt::format("--upgrade-from {} is not an executable file", s.upgrade_from));
 }
 
 Checked check_members(const RunSettings& s, const System& system) {
   const bool changes = changes_members(s) || s.cluster.spares > 0;
   if (changes && !system.can(Capability::kMembership)) {
-    return tl::unexpected(fmt::format("nemesis membership: nodes of {} cannot join or leave", s.target));
+    return std::unexpected(fmt::format("nemesis membership: nodes of {} cannot join or leave", s.target));
   }
   return check_range("the number of nodes, including those that join,", s.nodes + s.cluster.spares, 1, kMaxNodes);
 }
@@ -89,11 +89,11 @@ Checked check_hosts(const RunSettings& s, const System& system) {
   const SshSettings& ssh = s.ssh;
   if (ssh.hosts.empty()) {
     if (ssh.config.empty() && ssh.lease == SshSettings().lease) return {};
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("{} has no effect without --hosts", ssh.config.empty() ? "--ssh-lease" : "--ssh-config"));
   }
   if (system.traits().images) {
-    return tl::unexpected(fmt::format(
+    return std::unexpected(fmt::format(
         "{} names an image, and ssh hosts cannot run images: run it on this machine, or install the store on the hosts",
         s.target));
   }
@@ -102,9 +102,9 @@ Checked check_hosts(const RunSettings& s, const System& system) {
   }
   if (const int needed = s.nodes + s.cluster.spares; static_cast<size_t>(needed) > ssh.hosts.size()) {
     if (s.cluster.spares == 0)
-      return tl::unexpected(
+      return std::unexpected(
           fmt::format("{} nodes need {} hosts, but only {} are listed", needed, needed, ssh.hosts.size()));
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("{} nodes and {} that join later need {} hosts, but only {} are listed: use --hosts FILE with a "
                     "smaller --nodes COUNT",
                     s.nodes, s.cluster.spares, needed, ssh.hosts.size()));
@@ -115,7 +115,7 @@ Checked check_hosts(const RunSettings& s, const System& system) {
 // Reads the --hosts file, from which the number of nodes follows.
 Checked read_hosts(RunSettings& s, const std::string& file) {
   auto hosts = read_hosts_file(file);
-  if (!hosts) return tl::unexpected(fmt::format("--hosts {}: {}", file, hosts.error()));
+  if (!hosts) return std::unexpected(fmt::format("--hosts {}: {}", file, hosts.error()));
   s.nodes = s.cluster.rules->nodes_on(static_cast<int>(hosts->size()), s.nodes);
   s.ssh.hosts = std::move(*hosts);
   s.ssh.hosts_file = file;
@@ -133,9 +133,9 @@ RunFlag nodes_flag() {
     if (typed.find(',') == std::string::npos)
       return first_error({read_count(s, typed), check_range("nodes", s.nodes, 1, kMaxNodes)});
     if (!s.ssh.hosts_file.empty())
-      return tl::unexpected(fmt::format("--nodes {} and --hosts both list hosts: use only one of them", typed));
+      return std::unexpected(fmt::format("--nodes {} and --hosts both list hosts: use only one of them", typed));
     auto hosts = parse_host_names(typed);
-    if (!hosts) return tl::unexpected(fmt::format("--nodes {}: {}", typed, hosts.error()));
+    if (!hosts) return std::unexpected(fmt::format("--nodes {}: {}", typed, hosts.error()));
     s.nodes = static_cast<int>(hosts->size());
     s.ssh.hosts = std::move(*hosts);
     return {};

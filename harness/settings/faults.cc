@@ -21,33 +21,33 @@ bool has_nemesis(const RunSettings& settings, std::string_view name) {
 Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const System& system) {
   const ClusterSettings& cluster = s.cluster;
   if (nemesis.needs_disk && !cluster.survives_kill()) {
-    return tl::unexpected(fmt::format("nemesis {} would have no effect: {} stores nothing on disk", nemesis.name,
-                                      system.traits().diskless));
+    return std::unexpected(fmt::format("nemesis {} would have no effect: {} stores nothing on disk", nemesis.name,
+                                       system.traits().diskless));
   }
   if (nemesis.loses_disks && !nemesis.loses_too_many) {
     if (auto possible = cluster.rules->check_lost_disks(cluster, s.nodes, nemesis.name, s.target); !possible)
       return possible;
   }
   if (nemesis.needs_storage_server && storage_server(s, system).empty()) {
-    return tl::unexpected(fmt::format("nemesis {} needs a storage server under each node, and storage {} has none",
-                                      nemesis.name, to_string(cluster.storage)));
+    return std::unexpected(fmt::format("nemesis {} needs a storage server under each node, and storage {} has none",
+                                       nemesis.name, to_string(cluster.storage)));
   }
   if (std::ranges::any_of(nemesis.actions, nemesis::sets_clock_wrong) && !s.schedule) {
     if (const Checked possible = check_feature(Feature::kWrongClocks, s, system); !possible)
-      return tl::unexpected(fmt::format("nemesis {} {}", nemesis.name, possible.error()));
+      return std::unexpected(fmt::format("nemesis {} {}", nemesis.name, possible.error()));
   }
   if (nemesis.needs_old_program && s.upgrade_from.empty() && !system.traits().has_old_version) {
-    return tl::unexpected(fmt::format(
+    return std::unexpected(fmt::format(
         "nemesis {} needs the version that the nodes run before the upgrade: [upgrade] in a target file, or "
         "harness run --upgrade-from PROGRAM",
         nemesis.name));
   }
   const std::string why = nemesis::why_impossible(nemesis, world_of(s, system).hosts.why_not);
   if (!why.empty() && !s.schedule) {  // with a schedule, check_schedule() checks each line instead
-    return tl::unexpected(fmt::format("nemesis {}: {}", nemesis.name, why));
+    return std::unexpected(fmt::format("nemesis {}: {}", nemesis.name, why));
   }
   if (nemesis.needs_ackers && !system.can(Capability::kAcks)) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("nemesis {} needs to know which nodes acknowledged a write, and {} does not report that",
                     nemesis.name, s.target));
   }
@@ -56,28 +56,28 @@ Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const
 
 Checked check_leader(const System& system, std::string_view what) {
   if (system.traits().has_leader) return {};
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("{}: the store \"{}\" declares no leader; that needs a target file with a [leader] command", what,
                   system.name()));
 }
 
 Checked check_custom_fault(const RunSettings& s, const std::string& name) {
   if (!s.cluster.faults.custom.empty()) return check_name("custom fault", name, s.cluster.faults.custom);
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("{} defines no custom faults: add [fault.NAME] sections to a target file", s.target));
 }
 
 Checked check_flag_of_nemesis(const RunSettings& s, std::string_view name, const std::string& value) {
   if (value.empty() || has_nemesis(s, name)) return {};
-  return tl::unexpected(fmt::format("--{0} {1} has no effect without --nemesis {0}; this run has --nemesis {2}", name,
-                                    value, fmt::join(s.nemeses, ",")));
+  return std::unexpected(fmt::format("--{0} {1} has no effect without --nemesis {0}; this run has --nemesis {2}", name,
+                                     value, fmt::join(s.nemeses, ",")));
 }
 
 Checked check_aims(const RunSettings& s, const System& system) {
   if (!s.aim.empty()) {
     if (auto known = check_word("aim", s.aim, nemesis::all_aims()); !known) return known;
     if (!s.all_nemeses && !s.schedule && !nemesis::any_of(s.nemeses, &nemesis::Nemesis::takes_aim)) {
-      return tl::unexpected(fmt::format("--aim {} has no effect on the nemeses {}", s.aim, fmt::join(s.nemeses, ",")));
+      return std::unexpected(fmt::format("--aim {} has no effect on the nemeses {}", s.aim, fmt::join(s.nemeses, ",")));
     }
     if (auto found = check_leader(system, "--aim leader"); s.aim == nemesis::kLeader && !found) return found;
   }
@@ -96,15 +96,15 @@ Checked check_aims(const RunSettings& s, const System& system) {
 
 Checked check_nemeses(const RunSettings& s, const System& system) {
   if (s.nemeses.empty())
-    return tl::unexpected(std::string("--nemesis is empty: for a run without faults, use --nemesis none"));
+    return std::unexpected(std::string("--nemesis is empty: for a run without faults, use --nemesis none"));
   if (s.nemeses.size() > 1 && has_nemesis(s, "none")) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("--nemesis {}: none cannot be combined with other nemeses", fmt::join(s.nemeses, ",")));
   }
   for (const std::string& name : s.nemeses) {
     if (auto known = check_name("nemesis", name, nemesis::all_nemeses()); !known) return known;
     if (std::count(s.nemeses.begin(), s.nemeses.end(), name) > 1) {
-      return tl::unexpected(fmt::format("nemesis {} is listed twice", name));
+      return std::unexpected(fmt::format("nemesis {} is listed twice", name));
     }
   }
   if (auto used = check_flag_of_nemesis(s, "partition", s.partition_shape); !used) return used;
@@ -114,7 +114,7 @@ Checked check_nemeses(const RunSettings& s, const System& system) {
     if (auto possible = check_needs(*nemesis::find_nemesis(name), s, system); !possible) return possible;
   }
   if (has_nemesis(s, "partition") && s.nodes < 2) {
-    return tl::unexpected(fmt::format("a partition needs at least 2 nodes, but the cluster has {}", s.nodes));
+    return std::unexpected(fmt::format("a partition needs at least 2 nodes, but the cluster has {}", s.nodes));
   }
   return {};
 }
@@ -123,7 +123,7 @@ Checked check_disk_rules(const RunSettings& s, const System& system) {
   if (s.disk_rules.empty()) return {};
   const bool may_cut = s.all_nemeses || s.schedule || conditions_of(s).power_cuts;
   if (!may_cut || !check_feature(Feature::kDiskRules, s, system)) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("--disk-rules {} has no effect: it needs --nemesis power-loss or disk, and either real processes "
                     "or a target file",
                     s.disk_rules));
@@ -158,7 +158,7 @@ std::vector<RunFlag> fault_flags() {
                "elect a new leader)",
        .read = [](RunSettings& s, const std::string& typed) -> Checked {
          const auto time = parse_duration(typed);
-         if (!time) return tl::unexpected("--fault-length: " + time.error());
+         if (!time) return std::unexpected("--fault-length: " + time.error());
          s.fault_length = *time;
          return {};
        },
@@ -187,7 +187,7 @@ Checked check_schedule(const RunSettings& s, const System& system) {
   if (!s.schedule) return {};
   const std::vector<std::string> nodes = node_names(s.nodes + s.cluster.spares, s.programs.first_node);
   const auto quoted = [](const auto& event) { return fmt::format("schedule: \"{}\"", nemesis::to_line(event)); };
-  const auto refuse = [&](const auto& event, const std::string& why) { return tl::unexpected(quoted(event) + why); };
+  const auto refuse = [&](const auto& event, const std::string& why) { return std::unexpected(quoted(event) + why); };
   const auto check = [&](const auto& event, const std::string& node) -> Checked {
     if (event.at > s.time_limit + kLate)
       return refuse(event, " comes after the end of the run, whose --time-limit is " + to_flag(s.time_limit));
@@ -211,7 +211,8 @@ Checked check_schedule(const RunSettings& s, const System& system) {
       if (auto found = check_leader(system, quoted(fault)); !found) return found;
     }
     if (!fault.custom.empty()) {
-      if (auto known = check_custom_fault(s, fault.custom); !known) return tl::unexpected("schedule: " + known.error());
+      if (auto known = check_custom_fault(s, fault.custom); !known)
+        return std::unexpected("schedule: " + known.error());
     }
     std::vector<std::string> named = fault.nodes;
     for (const nemesis::Cut& cut : fault.cuts) named.insert(named.end(), {cut.from, cut.to});

@@ -30,7 +30,8 @@ Checked check_flags_of_other_stores(const RunSettings& settings, const System& s
   for (const RunFlag& flag : run_flags()) {
     if (flag.only_for.empty() || flag.only_for == system.name()) continue;
     if (const auto value = flag.write(settings))
-      return tl::unexpected(fmt::format("--{} {} has no effect: the target is {}", flag.name, *value, settings.target));
+      return std::unexpected(
+          fmt::format("--{} {} has no effect: the target is {}", flag.name, *value, settings.target));
   }
   return {};
 }
@@ -40,17 +41,17 @@ Checked check_typed_flags(const TypedFlags& typed, const RunSettings& s, const S
   for (const auto& [flag, value] : typed) {
     if (is_in_header(flag, value, s)) continue;
     if (flag == "key-life" && s.shape.key_life == 1 && held.order != Order::kEventual)
-      return tl::unexpected(std::string("with --key-life 1, no key is both written and read: use 2 or more"));
+      return std::unexpected(std::string("with --key-life 1, no key is both written and read: use 2 or more"));
     if (flag == "fault-length" && s.nemeses == std::vector<std::string>{"none"})
-      return tl::unexpected(std::string("--fault-length has no effect without a --nemesis"));
-    if (flag == "rate" && s.no_load) return tl::unexpected(std::string("--rate has no effect with --no-load"));
+      return std::unexpected(std::string("--fault-length has no effect without a --nemesis"));
+    if (flag == "rate" && s.no_load) return std::unexpected(std::string("--rate has no effect with --no-load"));
     if (flag == "conflicts") {
       if (rules_of(data_of(s)).overwrites && held.last_write_wins) continue;
-      return tl::unexpected(std::string(
+      return std::unexpected(std::string(
           "--conflicts has no effect: it applies only to the registers of an external store that allows stale reads"));
     }
     if (const std::string_view why = why_idle(flag, s, system); !why.empty())
-      return tl::unexpected(fmt::format("--{} has no effect: the target is {}, which {}", flag, s.target, why));
+      return std::unexpected(fmt::format("--{} has no effect: the target is {}, which {}", flag, s.target, why));
   }
   return {};
 }

@@ -40,14 +40,14 @@ std::vector<FlagRow<workloads::Shape>> shape_flags() {
 Checked check_shape(const RunSettings& s) {
   const auto only_if = [&s](bool fits, std::string_view flag, int value, std::string_view why) -> Checked {
     if (fits || value == 0) return {};
-    return tl::unexpected(fmt::format("--{} {} has no effect: the workload is {}, {}", flag, value, s.workload, why));
+    return std::unexpected(fmt::format("--{} {} has no effect: the workload is {}, {}", flag, value, s.workload, why));
   };
   const DataType data = data_of(s);
   const workloads::KindUsage& usage = usage_of(data);
   if (auto fits = only_if(!has_isolation(data), "keys-a-slot", s.shape.keys_a_slot, "whose keys are numbers"); !fits)
     return fits;
   if (usage.has_accounts && (s.keys != 0 || s.shape.key_life != 0)) {
-    return tl::unexpected(std::string("--keys and --key-life have no effect: a bank always has the same accounts"));
+    return std::unexpected(std::string("--keys and --key-life have no effect: a bank always has the same accounts"));
   }
   return first_error(
       {only_if(has_items(data), "items", s.shape.items, "and only carts and sets have items"),
@@ -66,20 +66,20 @@ Checked check_shape(const RunSettings& s) {
 Checked check_retries(const RunSettings& s, const System& system) {
   const bool known = system.can(Capability::kOperationIds) || system.can(Capability::kRequestIds);
   if (known || !workloads::find_workload(s.workload)->retried) return {};
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("workload {} retries increments, but {} cannot detect duplicate requests", s.workload, s.target));
 }
 
 Checked check_coordination(const RunSettings& s, const System& system) {
   if (!client_driven(s) || system.traits().routing != nullptr) return {};
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("--coordination {}: the target is {}, whose clients cannot work out which nodes hold a key",
                   to_string(s.coordination), s.target));
 }
 
 Checked check_cart_layout(const RunSettings& s) {
   if (usage_of(data_of(s)).has_tags || s.cluster.cart_layout == workloads::CartLayout::kObject) return {};
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("--cart-layout {} has no effect: the workload is {}", to_string(s.cluster.cart_layout), s.workload));
 }
 
@@ -89,23 +89,23 @@ Checked check_padding(const RunSettings& s, const System& system) {
     const int room = system.traits().max_value_bytes - kLongestValue;
     if (room > 0 && rules_of(data_of(s)).siblings)
       return check_range("value-padding", s.cluster.value_padding, 0, room);
-    return tl::unexpected(std::string("--value-padding needs a target file, or registers of the built-in store"));
+    return std::unexpected(std::string("--value-padding needs a target file, or registers of the built-in store"));
   }
   if (!usage_of(data_of(s)).has_strings)
-    return tl::unexpected(std::string("--value-padding needs a workload of registers, sets, logs or queues"));
+    return std::unexpected(std::string("--value-padding needs a workload of registers, sets, logs or queues"));
   return check_range("value-padding", s.cluster.value_padding, 0, 1 << 20);
 }
 
 Checked check_no_load(const RunSettings& s) {
   if (!s.no_load || (s.programs.scenario.empty() && (!s.schedule || s.schedule->operations.empty()))) return {};
-  return tl::unexpected(
+  return std::unexpected(
       std::string("--no-load cannot be combined with a scenario, or a schedule that lists operations"));
 }
 
 Checked check_rate(double rate) {
-  if (std::isnan(rate)) return tl::unexpected(std::string("rate nan is not a number"));
-  if (rate < 0) return tl::unexpected(fmt::format("rate must be at least 0, not {}", rate));
-  if (rate > 1e6) return tl::unexpected(fmt::format("rate {} exceeds 1000000", rate));
+  if (std::isnan(rate)) return std::unexpected(std::string("rate nan is not a number"));
+  if (rate < 0) return std::unexpected(fmt::format("rate must be at least 0, not {}", rate));
+  if (rate > 1e6) return std::unexpected(fmt::format("rate {} exceeds 1000000", rate));
   return {};
 }
 
@@ -126,7 +126,7 @@ std::vector<RunFlag> load_flags() {
        .help = "number of clients; 2n means two per node (default 2n)",
        .read = [](RunSettings& s, const std::string& typed) -> Checked {
          const auto clients = parse_concurrency(typed, s.nodes);
-         if (!clients) return tl::unexpected(clients.error());
+         if (!clients) return std::unexpected(clients.error());
          s.concurrency = *clients;
          return {};
        },
@@ -161,15 +161,15 @@ Checked check_load(const RunSettings& s, const System& system) {
                       check_coordination(s, system)});
 }
 
-tl::expected<int, std::string> parse_concurrency(const std::string& text, int nodes) {
+std::expected<int, std::string> parse_concurrency(const std::string& text, int nodes) {
   int number = 0;
   auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   std::string_view unit(rest, static_cast<size_t>(text.data() + text.size() - rest));
   if (error == std::errc::result_out_of_range || number > kMaxConcurrency) {
-    return tl::unexpected(fmt::format("concurrency must be at most {1}, not {0}", text, kMaxConcurrency));
+    return std::unexpected(fmt::format("concurrency must be at most {1}, not {0}", text, kMaxConcurrency));
   }
   if (error != std::errc() || !(unit.empty() || unit == "n") || number < 1) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("concurrency \"{}\": expected a number of clients, or 2n for two per node", text));
   }
   return unit == "n" ? number * nodes : number;

@@ -86,22 +86,23 @@ Checked check_programs(const RunSettings& s, const System& system) {
   if (auto possible = check_feature(Feature::kMaelstromFlags, s, system); !possible) return possible;
   for (const auto& [flag, command] : {std::pair("--invariants", p.invariants), std::pair("--scenario", p.scenario)}) {
     if (command.empty()) continue;
-    if (words_of(command).empty()) return tl::unexpected(fmt::format("{} names no program", flag));
+    if (words_of(command).empty()) return std::unexpected(fmt::format("{} names no program", flag));
     if (!s.sim)
-      return tl::unexpected(
+      return std::unexpected(
           fmt::format("{} needs --sim, because only there do the nodes take one step at a time", flag));
   }
   if (!p.scenario.empty() && s.schedule && !(s.schedule->faults.empty() && s.schedule->operations.empty()))
-    return tl::unexpected(
+    return std::unexpected(
         std::string("--scenario chooses the operations and faults, so the schedule must not list any"));
   if (p.checks_failed_cas && s.workload != "lin-kv")
-    return tl::unexpected(fmt::format("--check-failed-cas applies only to the workload lin-kv, not to {}", s.workload));
+    return std::unexpected(
+        fmt::format("--check-failed-cas applies only to the workload lin-kv, not to {}", s.workload));
   if (!workloads::find_workload(s.workload)->gossips && std::max(p.most_median_latency, p.most_latency) > Millis(0)) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("latency limits apply only to the workloads broadcast and g-set, not to {}", s.workload));
   }
   if (!(p.most_msgs_per_op >= 0 && p.most_msgs_per_op <= 1e9)) {
-    return tl::unexpected(fmt::format("require-msgs-per-op {} is not between 0 and 1000000000", p.most_msgs_per_op));
+    return std::unexpected(fmt::format("require-msgs-per-op {} is not between 0 and 1000000000", p.most_msgs_per_op));
   }
   return first_error(
       {check_range("first-node", p.first_node, 0, 1), check_range("latency in ms", p.latency.count(), 0, 60'000),

@@ -22,13 +22,13 @@ Checked read_seed(RunSettings& settings, const std::string& text) {
   const char* end = text.data() + text.size();
   const auto [rest, error] = std::from_chars(text.data(), end, settings.cluster.seed);
   if (error == std::errc() && rest == end) return {};
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("--seed \"{}\": expected a number from 0 to {}", text, std::numeric_limits<uint64_t>::max()));
 }
 
 Checked read_schedule_into(RunSettings& settings, const std::string& path) {
   auto schedule = read_schedule(path);
-  if (!schedule) return tl::unexpected(schedule.error());
+  if (!schedule) return std::unexpected(schedule.error());
   settings.schedule = std::move(*schedule);
   settings.schedule_file = schedule_file(path);
   return {};
@@ -101,8 +101,8 @@ Checked check_bin(const RunSettings& s, const System& system) {
   const std::string command = command_of(s.cluster.program);
   if (system.can(Capability::kStandardStreams) != command.empty()) return {};
   if (command.empty())
-    return tl::unexpected(fmt::format("--target {} needs the node's program, such as --bin ./node.py", s.target));
-  return tl::unexpected(fmt::format("--bin {} has no effect: the target is {}", command, s.target));
+    return std::unexpected(fmt::format("--target {} needs the node's program, such as --bin ./node.py", s.target));
+  return std::unexpected(fmt::format("--bin {} has no effect: the target is {}", command, s.target));
 }
 
 // Resolves the links in `path`, because a link such as store/latest will point elsewhere after the next run. Relative
@@ -121,19 +121,19 @@ const std::vector<RunFlag>& run_flags() {
   return all;
 }
 
-tl::expected<void, std::string> read_flags(const TypedFlags& typed, RunSettings& settings) {
+std::expected<void, std::string> read_flags(const TypedFlags& typed, RunSettings& settings) {
   for (const RunFlag& flag : run_flags()) {
     const auto value = typed.find(flag.name);
     if (value == typed.end()) continue;
-    if (auto read = flag.read(settings, value->second); !read) return tl::unexpected(read.error());
+    if (auto read = flag.read(settings, value->second); !read) return std::unexpected(read.error());
   }
   return {};
 }
 
-tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, const System& system) {
+std::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, const System& system) {
   const auto is_typed = [&typed](std::string_view name) { return typed.find(name) != typed.end(); };
   RunSettings s = default_settings(system, is_typed("workload") ? typed.at("workload") : "");
-  if (auto read = read_flags(typed, s); !read) return tl::unexpected(read.error());
+  if (auto read = read_flags(typed, s); !read) return std::unexpected(read.error());
   // The remaining settings are derived from what the user typed.
   if (!s.programs.scenario.empty() && !s.schedule) s.schedule.emplace();
   follow_workload(s);
@@ -157,9 +157,9 @@ tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, cons
     }
   }
   s.cluster.spares = spares_needed(s);
-  if (auto named = check_bin(s, system); !named) return tl::unexpected(named.error());
-  if (auto valid = validate(s, system); !valid) return tl::unexpected(valid.error());
-  if (auto obeyed = check_typed_flags(typed, s, system); !obeyed) return tl::unexpected(obeyed.error());
+  if (auto named = check_bin(s, system); !named) return std::unexpected(named.error());
+  if (auto valid = validate(s, system); !valid) return std::unexpected(valid.error());
+  if (auto obeyed = check_typed_flags(typed, s, system); !obeyed) return std::unexpected(obeyed.error());
   return s;
 }
 
@@ -249,7 +249,7 @@ std::vector<std::string> header_arguments(const std::string& header, const std::
   return arguments;
 }
 
-tl::expected<std::pair<std::chrono::microseconds, std::chrono::microseconds>, std::string> parse_range(
+std::expected<std::pair<std::chrono::microseconds, std::chrono::microseconds>, std::string> parse_range(
     std::string_view text) {
   std::vector<std::chrono::microseconds> ends;
   for (std::string_view rest = text; ends.size() < 3;) {
@@ -260,14 +260,14 @@ tl::expected<std::pair<std::chrono::microseconds, std::chrono::microseconds>, st
     const std::string_view name(unit, static_cast<size_t>(word.data() + word.size() - unit));
     const int64_t factor = name == "us" ? 1 : name == "ms" ? 1'000 : 0;
     if (error != std::errc() || factor == 0 || number < 0 || number > 10'000'000) {
-      return tl::unexpected(fmt::format("\"{}\": expected a range such as 200us-2ms, or one time such as 1ms", text));
+      return std::unexpected(fmt::format("\"{}\": expected a range such as 200us-2ms, or one time such as 1ms", text));
     }
     ends.emplace_back(number * factor);
     if (dash == std::string_view::npos) break;
     rest.remove_prefix(dash + 1);
   }
   if (ends.size() > 2 || ends.front() > ends.back()) {
-    return tl::unexpected(fmt::format("\"{}\": expected the minimum and then the maximum, such as 200us-2ms", text));
+    return std::unexpected(fmt::format("\"{}\": expected the minimum and then the maximum, such as 200us-2ms", text));
   }
   return std::pair(ends.front(), ends.back());
 }

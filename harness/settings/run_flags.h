@@ -1,12 +1,12 @@
 // The flags of `harness run`: from flags to settings, and from settings back to flags.
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/flag_row.h"
@@ -23,10 +23,10 @@ const std::vector<RunFlag>& run_flags();
 using TypedFlags = std::map<std::string, std::string, std::less<>>;
 
 // Stores the typed values only. It derives no other setting from them, and validates nothing.
-tl::expected<void, std::string> read_flags(const TypedFlags& typed, RunSettings& settings);
+std::expected<void, std::string> read_flags(const TypedFlags& typed, RunSettings& settings);
 
 // The complete, validated settings: the typed values, the target's defaults, and what follows from both.
-tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, const System& system);
+std::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, const System& system);
 
 // One command-line flag, as the user would type it.
 struct Flag {
@@ -51,13 +51,13 @@ std::string schedule_header(const RunSettings& settings);
 std::vector<std::string> header_arguments(const std::string& header, const std::vector<std::string>& typed);
 
 // Reads a range of times, "200us-2ms", or a single time, "1ms".
-tl::expected<std::pair<std::chrono::microseconds, std::chrono::microseconds>, std::string> parse_range(
+std::expected<std::pair<std::chrono::microseconds, std::chrono::microseconds>, std::string> parse_range(
     std::string_view text);
 
 // Of a comma-separated list of consistency models, returns the one that implies all the others.
-tl::expected<std::string, std::string> strongest_model(const std::string& list);
+std::expected<std::string, std::string> strongest_model(const std::string& list);
 
 // Parses a number of clients: either absolute ("12") or per node ("2n" is twice the number of nodes).
-tl::expected<int, std::string> parse_concurrency(const std::string& text, int nodes);
+std::expected<int, std::string> parse_concurrency(const std::string& text, int nodes);
 
 }  // namespace harness

@@ -50,15 +50,15 @@ std::filesystem::path schedule_file(const std::filesystem::path& path) {
   return std::filesystem::is_directory(path, ignored) ? path / "schedule.txt" : path;
 }
 
-tl::expected<nemesis::Schedule, std::string> read_schedule(const std::filesystem::path& path) {
+std::expected<nemesis::Schedule, std::string> read_schedule(const std::filesystem::path& path) {
   const std::string file = schedule_file(path).string();
   const auto text = read_file(file);
-  if (!text) return tl::unexpected(text.error());
+  if (!text) return std::unexpected(text.error());
   auto schedule = nemesis::parse_schedule(*text);
-  if (!schedule) return tl::unexpected(fmt::format("{}: {}", file, schedule.error()));
+  if (!schedule) return std::unexpected(fmt::format("{}: {}", file, schedule.error()));
   schedule->header = find_header(checkers::as_utf8(*text).value());
   if (schedule->header.empty() && schedule->faults.empty() && schedule->operations.empty()) {
-    return tl::unexpected(fmt::format("{} does not contain a schedule", file));
+    return std::unexpected(fmt::format("{} does not contain a schedule", file));
   }
   return schedule;
 }

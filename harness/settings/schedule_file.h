@@ -1,9 +1,9 @@
 // Reads the schedule that a user names: a file, or the folder of a run.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "nemesis/schedule.h"
 
@@ -13,6 +13,6 @@ namespace harness {
 std::filesystem::path schedule_file(const std::filesystem::path& path);
 
 // The error names the file and the reason.
-tl::expected<nemesis::Schedule, std::string> read_schedule(const std::filesystem::path& path);
+std::expected<nemesis::Schedule, std::string> read_schedule(const std::filesystem::path& path);
 
 }  // namespace harness

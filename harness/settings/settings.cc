@@ -39,7 +39,7 @@ RunSettings default_settings(const System& system, const std::string& workload) 
   return settings;
 }
 
-tl::expected<void, std::string> validate(const RunSettings& settings, const System& system) {
+std::expected<void, std::string> validate(const RunSettings& settings, const System& system) {
   // The name of the workload is checked first, because the other checks look the workload up.
   if (auto known = check_name("workload", settings.workload, workloads::all_workloads()); !known) return known;
   return first_error({check_flags_of_other_stores(settings, system), check_faults(settings, system),
@@ -50,9 +50,9 @@ tl::expected<void, std::string> validate(const RunSettings& settings, const Syst
 
 Checked check_time(std::string_view what, Millis value, Millis least, Millis most) {
   if (value < least)
-    return tl::unexpected(fmt::format("{0} must be at least {2}, not {1}", what, to_flag(value), to_flag(least)));
+    return std::unexpected(fmt::format("{0} must be at least {2}, not {1}", what, to_flag(value), to_flag(least)));
   if (value > most)
-    return tl::unexpected(fmt::format("{0} must be at most {2}, not {1}", what, to_flag(value), to_flag(most)));
+    return std::unexpected(fmt::format("{0} must be at most {2}, not {1}", what, to_flag(value), to_flag(most)));
   return {};
 }
 

@@ -2,11 +2,11 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <filesystem>
 #include <optional>
 #include <span>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/history.h"
@@ -121,7 +121,7 @@ RunSettings default_settings(const System& system, const std::string& workload =
 
 // Checks the settings for values out of range and for conflicts, including the store's own limits. The error is one
 // line that names the setting, its value and the limit.
-tl::expected<void, std::string> validate(const RunSettings& settings, const System& system);
+std::expected<void, std::string> validate(const RunSettings& settings, const System& system);
 
 // Returns the nemeses that --nemesis all stands for. Each nemesis in turn is included if it is compatible with the
 // settings and with the nemeses included so far. `left_out` gets those that have no time or would excuse every loss.

@@ -17,7 +17,7 @@ Checked read_availability(RunSettings& settings, const std::string& typed) {
   const char* end = text.data() + text.size();
   const auto [rest, error] = std::from_chars(text.data(), end, share);
   if (error != std::errc() || rest != end) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("--require-availability \"{}\": expected a fraction from 0 to 1, such as 0.95", text));
   }
   settings.require_availability = share;
@@ -64,28 +64,28 @@ Checked check_isolation(const RunSettings& s, const System& system) {
   if (model == system.settings_for(s.workload).isolation) return {};
   const auto& known = checkers::transactions::model_names();
   if (!checkers::transactions::model_named(model)) {
-    return tl::unexpected(fmt::format("unknown model \"{}\": choose from {}", model, fmt::join(known, ", ")));
+    return std::unexpected(fmt::format("unknown model \"{}\": choose from {}", model, fmt::join(known, ", ")));
   }
   if (has_transactions(s)) return {};
-  return tl::unexpected(fmt::format(
+  return std::unexpected(fmt::format(
       "--model {} has no effect: the workload is {}, and this flag is only for transactions", model, s.workload));
 }
 
 }  // namespace
 
-tl::expected<std::string, std::string> strongest_model(const std::string& list) {
+std::expected<std::string, std::string> strongest_model(const std::string& list) {
   using namespace checkers::transactions;
   const std::vector<std::string> names = comma_list(list);
   for (const std::string& name : names) {
     if (!model_named(name)) {
-      return tl::unexpected(fmt::format("unknown model \"{}\": choose from {}", name, fmt::join(model_names(), ", ")));
+      return std::unexpected(fmt::format("unknown model \"{}\": choose from {}", name, fmt::join(model_names(), ", ")));
     }
   }
   for (const std::string& name : names) {
     const auto follows = [&name](const std::string& other) { return implies(*model_named(name), *model_named(other)); };
     if (std::all_of(names.begin(), names.end(), follows)) return name;
   }
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("none of the models \"{}\" implies all the others: test each one separately", list));
 }
 
@@ -131,7 +131,7 @@ std::vector<RunFlag> verdict_flags() {
 
 Checked check_verdict(const RunSettings& s, const System& system) {
   if (s.require_availability && !(*s.require_availability >= 0 && *s.require_availability <= 1)) {
-    return tl::unexpected(fmt::format("require-availability {} is not between 0 and 1", *s.require_availability));
+    return std::unexpected(fmt::format("require-availability {} is not between 0 and 1", *s.require_availability));
   }
   return first_error({check_time("convergence-limit", s.convergence_limit, system.traits().min_convergence_limit),
                       check_isolation(s, system)});

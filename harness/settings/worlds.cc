@@ -14,13 +14,13 @@ using Lacks = std::map<Feature, std::string_view>;
 
 Checked check_real_redis(Storage storage, const std::string& program) {
   if (!program.empty()) return {};
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("storage {}: redis-server not found on PATH; Debian's package is redis-server", to_string(storage)));
 }
 
 Checked check_simulated_redis(Storage storage, const std::string& /*program*/) {
   if (storage == Storage::kRedis) return {};
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("--sim: storage {} cannot be simulated: use redis, lmdb or memory", to_string(storage)));
 }
 
@@ -111,7 +111,7 @@ const WorldKind& world_of(const System& system, bool simulated) {
 Checked check_feature(Feature feature, const WorldKind& world, std::string_view store) {
   const auto lack = world.lacks.find(feature);
   if (lack == world.lacks.end()) return {};
-  return tl::unexpected(fmt::format(fmt::runtime(lack->second), store));
+  return std::unexpected(fmt::format(fmt::runtime(lack->second), store));
 }
 
 Checked check_feature(Feature feature, const RunSettings& settings, const System& system) {
@@ -120,7 +120,7 @@ Checked check_feature(Feature feature, const RunSettings& settings, const System
 
 Checked check_world(const RunSettings& s, const System& system) {
   if (s.sim && !system.can(Capability::kSimulation))
-    return tl::unexpected(fmt::format("--sim: the target is {}, whose nodes cannot be simulated", s.target));
+    return std::unexpected(fmt::format("--sim: the target is {}, whose nodes cannot be simulated", s.target));
   const std::pair<Feature, bool> wanted[] = {{Feature::kUpgrade, !s.upgrade_from.empty()},
                                              {Feature::kLiveCheckers, s.live},
                                              {Feature::kDashboard, s.dashboard.has_value()},

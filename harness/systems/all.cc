@@ -63,7 +63,7 @@ std::vector<std::string> bundled_targets() {
   return names;
 }
 
-tl::expected<std::unique_ptr<System>, std::string> make_system(std::string_view name, const fs::path& node_binary) {
+std::expected<std::unique_ptr<System>, std::string> make_system(std::string_view name, const fs::path& node_binary) {
   if (name == "dynamo") {
     if (::access(node_binary.c_str(), X_OK) != 0) return errno_error("dynamo-node not found: " + node_binary.string());
     return make_dynamo(node_binary, find_redis_server());
@@ -71,7 +71,7 @@ tl::expected<std::unique_ptr<System>, std::string> make_system(std::string_view 
   if (name == "maelstrom") return make_maelstrom();
   if (name == "redis") {
     if (const fs::path server = find_redis_server(); !server.empty()) return make_redis(server);
-    return tl::unexpected(std::string("redis-server not found on PATH; Debian's package is redis-server"));
+    return std::unexpected(std::string("redis-server not found on PATH; Debian's package is redis-server"));
   }
   if (const auto shipped = shipped_targets(); shipped.contains(name))
     return make_program_target(shipped.find(name)->second);
@@ -79,8 +79,8 @@ tl::expected<std::unique_ptr<System>, std::string> make_system(std::string_view 
   std::vector<std::string> known;
   for (const SystemInfo& system : all_systems()) known.emplace_back(system.name);
   for (const auto& [shipped, path] : shipped_targets()) known.push_back(shipped);
-  return tl::unexpected(fmt::format("unknown target \"{}\": choose from {}, or name a file NAME.toml{}", name,
-                                    fmt::join(known, ", "), did_you_mean(name, known)));
+  return std::unexpected(fmt::format("unknown target \"{}\": choose from {}, or name a file NAME.toml{}", name,
+                                     fmt::join(known, ", "), did_you_mean(name, known)));
 }
 
 fs::path target_file_of(std::string_view name) {

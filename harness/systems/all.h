@@ -1,11 +1,11 @@
 // The registry of all stores that the harness can test. No other code lists them by name.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <memory>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/flag_row.h"
@@ -23,8 +23,8 @@ std::vector<std::string> bundled_targets();
 
 // Creates the store `name`, which is one of all_systems() or the path of a target file (docs/guides/targets.md).
 // `node_binary` is the path of dynamo-node. Fails if the store is unknown or a program is missing.
-tl::expected<std::unique_ptr<System>, std::string> make_system(std::string_view name,
-                                                               const std::filesystem::path& node_binary);
+std::expected<std::unique_ptr<System>, std::string> make_system(std::string_view name,
+                                                                const std::filesystem::path& node_binary);
 
 // The absolute path of the target file that `name` stands for; empty if `name` stands for no target file.
 std::filesystem::path target_file_of(std::string_view name);

@@ -171,7 +171,7 @@ struct Client::Impl {
 
   void read_replies() {
     while (stage != Stage::kClosed) {
-      tl::expected<std::optional<Reply>, std::string> next = reader->next();
+      std::expected<std::optional<Reply>, std::string> next = reader->next();
       if (!next) return lose(next.error(), reader->is_garbled());
       if (!*next) return;
       Reply& reply = **next;

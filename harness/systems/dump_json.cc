@@ -11,12 +11,12 @@ using checkers::Value;
 
 namespace {
 
-tl::unexpected<std::string> bad(std::string_view what, const std::string& json) {
+std::unexpected<std::string> bad(std::string_view what, const std::string& json) {
   constexpr size_t kShown = 160;
-  return tl::unexpected(fmt::format("dump element: {}: {}", what, json.substr(0, kShown)));
+  return std::unexpected(fmt::format("dump element: {}: {}", what, json.substr(0, kShown)));
 }
 
-tl::expected<Record, std::string> record_of(const Value& root, const std::string& json) {
+std::expected<Record, std::string> record_of(const Value& root, const std::string& json) {
   if (!root["key"].is_string()) return bad("expected a string \"key\"", json);
   if (!root["versions"].is_list()) return bad("expected a list \"versions\"", json);
   if (!root["context"].is_string() && !root["context"].is_null()) return bad("expected a string \"context\"", json);
@@ -34,7 +34,7 @@ void DumpReader::begin() {
   known_.clear();
 }
 
-tl::expected<void, std::string> DumpReader::add(const std::string& json, checkers::Dump& dump) {
+std::expected<void, std::string> DumpReader::add(const std::string& json, checkers::Dump& dump) {
   auto known = known_.find(json);
   if (known == known_.end()) {
     if (auto before = known_before_.extract(json)) known = known_.insert(std::move(before)).position;
@@ -54,8 +54,8 @@ tl::expected<void, std::string> DumpReader::add(const std::string& json, checker
     if (root["strays"].is_int()) dump.strays = root["strays"].integer();
     return {};
   }
-  tl::expected<Record, std::string> record = record_of(root, json);
-  if (!record) return tl::unexpected(record.error());
+  std::expected<Record, std::string> record = record_of(root, json);
+  if (!record) return std::unexpected(record.error());
   add_record(dump, *record);
   known_.emplace(json, std::move(*record));
   return {};

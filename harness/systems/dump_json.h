@@ -1,8 +1,8 @@
 // Parses the reply to DEBUG DUMP, which lists a replica's data as JSON objects (docs/reference/files.md).
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <unordered_map>
 
 #include "checkers/history.h"
@@ -18,7 +18,7 @@ class DumpReader {
   // Parses one element of a dump, and adds it to `dump`. An element is a record, a hint (a record whose field `home`
   // names the intended replica), or a count of unsynced writes. The error names the missing field and quotes the start
   // of `json`.
-  tl::expected<void, std::string> add(const std::string& json, checkers::Dump& dump);
+  std::expected<void, std::string> add(const std::string& json, checkers::Dump& dump);
 
  private:
   // The parsed records of the current and of the previous round of dumps, keyed by their JSON text.

@@ -38,18 +38,18 @@ class HttpReader : public WireReader {
       unread_.insert(kAfterStatus, " ");
   }
 
-  tl::expected<std::optional<Reply>, std::string> next() override {
+  std::expected<std::optional<Reply>, std::string> next() override {
     constexpr unsigned kFirstFinalStatus = 200;
     if (!parser_->got_some() && !kVersion.starts_with(unread_.substr(0, kVersion.size())))
-      return tl::unexpected(std::string("broken reply: the response is not HTTP"));
+      return std::unexpected(std::string("broken reply: the response is not HTTP"));
     while (!unread_.empty() && !parser_->is_done()) {
       beast::error_code error;
       unread_.erase(0, parser_->put(boost::asio::buffer(unread_), error));
       if (error == beast::http::error::need_more) break;
       is_too_long_ = error == beast::http::error::body_limit || error == beast::http::error::header_limit;
       if (is_too_long_)
-        return tl::unexpected(std::string("the response is longer than 64 MiB, or its head longer than 60 KiB"));
-      if (error) return tl::unexpected("broken reply: " + error.message());
+        return std::unexpected(std::string("the response is longer than 64 MiB, or its head longer than 60 KiB"));
+      if (error) return std::unexpected("broken reply: " + error.message());
       if (parser_->is_done() && parser_->get().result_int() < kFirstFinalStatus) expect_response();
     }
     return parser_->is_done() ? std::optional(reply()) : std::nullopt;

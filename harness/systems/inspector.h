@@ -3,9 +3,9 @@
 // replies.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/value.h"
@@ -29,13 +29,13 @@ class Inspector {
   //   members            {node: member, joining, leaving, lost or left}
   //   sees               {node: up, down, …}: the node's opinion of every member, itself included
   //   shares             {node: percent of all keys whose first home is that node}
-  virtual tl::expected<checkers::Value, std::string> report(const std::string& node,
-                                                            const std::vector<Reply>& replies) const = 0;
+  virtual std::expected<checkers::Value, std::string> report(const std::string& node,
+                                                             const std::vector<Reply>& replies) const = 0;
 
   // Returns the request that asks which node owns which hash slots. It is sent when a node reports a newer routing
   // table. Its reply is parsed into {"slots": count, "ranges": [[first, last, node], …]}, in ring order.
   virtual Request ranges_request() const = 0;
-  virtual tl::expected<checkers::Value, std::string> ranges(const Reply& reply) const = 0;
+  virtual std::expected<checkers::Value, std::string> ranges(const Reply& reply) const = 0;
 
   // What the dashboard's user asks of a key. The last three verbs are for carts.
   enum class Verb { kGet, kPut, kAdd, kRemove, kList };

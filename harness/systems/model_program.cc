@@ -53,19 +53,19 @@ class ModelProgram : public checkers::StepModel {
   }
 
   // Returns the list of results, or null if the program has no such function. A large batch is cut to what was sent.
-  tl::expected<checkers::Value, std::string> ask(std::string_view function, Batch& batch) {
+  std::expected<checkers::Value, std::string> ask(std::string_view function, Batch& batch) {
     std::string request = fmt::format(R"({{"call":"{}","arguments":[)", function);
     for (size_t i = 0; i < batch.size(); ++i) {
       append_json(request += i > 0 ? "," : "", batch[i]);
       if (request.size() > kLargeRequest) batch = batch.first(i + 1);
     }
     const auto line = program_->exchange(request += "]}");
-    if (!line) return tl::unexpected(line.error());
+    if (!line) return std::unexpected(line.error());
     const checkers::Value answer = checkers::parse_json(*line).value_or(checkers::Value());
     const checkers::Value& results = answer["results"];
     const bool only_results = answer.map().size() == 1 && answer.map().front().first == "results";
     if (only_results && (results.is_null() || results.list().size() == batch.size())) return results;
-    return tl::unexpected(fmt::format(
+    return std::unexpected(fmt::format(
         R"({} answered "{}" to {}: it must print {{"results":[…]}} with one result for each call, and log to standard error)",
         program_->name(), abbreviated(*line), abbreviated(request)));
   }
@@ -98,11 +98,11 @@ std::shared_ptr<checkers::StepModel> start_model(const std::vector<std::string>&
 workloads::Draw start_draws(const std::string& workload, const std::vector<std::string>& command) {
   if (!rules_of(workloads::data_of(workload)).opaque) return nullptr;
   return
-      [program = start_model(command)](const checkers::List& arguments) -> tl::expected<checkers::Value, std::string> {
+      [program = start_model(command)](const checkers::List& arguments) -> std::expected<checkers::Value, std::string> {
         const auto results = program->call("draw", checkers::List(1, arguments));
         if (results && !results->empty()) return results->front();
         program->fail("the program does not define the function draw");
-        return tl::unexpected(program->failure());
+        return std::unexpected(program->failure());
       };
 }
 

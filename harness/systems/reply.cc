@@ -6,8 +6,8 @@
 
 namespace harness {
 
-tl::unexpected<std::string> expected_but(std::string_view what, const Reply& reply) {
-  return tl::unexpected(fmt::format("expected {}, got {}", what, describe(reply)));
+std::unexpected<std::string> expected_but(std::string_view what, const Reply& reply) {
+  return std::unexpected(fmt::format("expected {}, got {}", what, describe(reply)));
 }
 
 bool is_text(const Reply& reply) { return reply.kind == Reply::Kind::kString || reply.kind == Reply::Kind::kStatus; }

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 namespace harness {
@@ -22,8 +22,8 @@ struct Reply {
 
 // The result of parsing a reply. The error says what was expected and what came.
 template <typename T>
-using Parsed = tl::expected<T, std::string>;
-tl::unexpected<std::string> expected_but(std::string_view what, const Reply& reply);
+using Parsed = std::expected<T, std::string>;
+std::unexpected<std::string> expected_but(std::string_view what, const Reply& reply);
 
 bool is_text(const Reply& reply);
 // Accepts an integer, or a string of decimal digits.

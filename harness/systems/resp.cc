@@ -99,10 +99,10 @@ void ReplyReader::Free::operator()(redisReader* reader) const { redisReaderFree(
 
 void ReplyReader::feed(std::string_view bytes) { redisReaderFeed(reader_.get(), bytes.data(), bytes.size()); }
 
-tl::expected<std::optional<Reply>, std::string> ReplyReader::next() {
+std::expected<std::optional<Reply>, std::string> ReplyReader::next() {
   void* root = nullptr;
   if (redisReaderGetReply(reader_.get(), &root) != REDIS_OK) {
-    return tl::unexpected(std::string("broken reply: ") + reader_->errstr);
+    return std::unexpected(std::string("broken reply: ") + reader_->errstr);
   }
   if (root == nullptr) return std::nullopt;
   const std::unique_ptr<Reply> owned(static_cast<Reply*>(root));

@@ -1,11 +1,11 @@
 // RESP2 on the wire: requests as arrays of bulk strings, replies parsed by hiredis straight into Reply.
 #pragma once
 
+#include <expected>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 #include "harness/systems/system.h"
 #include "harness/systems/wire.h"
@@ -24,7 +24,7 @@ class ReplyReader final : public WireReader {
   ReplyReader& operator=(const ReplyReader&) = delete;
 
   void feed(std::string_view bytes) override;
-  tl::expected<std::optional<Reply>, std::string> next() override;
+  std::expected<std::optional<Reply>, std::string> next() override;
   bool has_rest() const override;
 
  private:

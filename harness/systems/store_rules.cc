@@ -138,9 +138,9 @@ void StoreRules::limit_faults(const Cluster& c, const RunConditions& run, nemesi
 }
 
 Checked StoreRules::check_lost_disks(const Cluster& c, int nodes, std::string_view name, std::string_view store) const {
-  if (nodes < 2) return tl::unexpected(fmt::format("nemesis {} needs at least 2 nodes, but there is only 1", name));
+  if (nodes < 2) return std::unexpected(fmt::format("nemesis {} needs at least 2 nodes, but there is only 1", name));
   if (c.survives_kill() || c.write_quorum >= 2) return {};
-  return tl::unexpected(fmt::format("nemesis {} would have no effect: nodes of {} keep nothing on disk", name, store));
+  return std::unexpected(fmt::format("nemesis {} would have no effect: nodes of {} keep nothing on disk", name, store));
 }
 
 bool StoreRules::loses_too_much(const Cluster& c, const RunConditions& run, const nemesis::Nemesis& nemesis) const {

@@ -36,7 +36,7 @@ Checked System::check(const ClusterSettings& settings, const std::string& worklo
     return taken == workload || (taken == name_of(data) && !by_name_only);
   };
   if (std::none_of(traits_.data.begin(), traits_.data.end(), fits))
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("workload {} is not supported: {} supports {}", workload, name(), fmt::join(traits_.data, ", ")));
   return check_settings(settings, data, nodes);
 }

@@ -15,13 +15,13 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <utility>
 #include <vector>
 
@@ -156,7 +156,7 @@ class System {
   const ClusterSettings& settings_for(const std::string& workload) const;
   // Checks that the store can run this workload with these settings. The error says what the store cannot accept, and
   // what it would accept.
-  tl::expected<void, std::string> check(const ClusterSettings& settings, const std::string& workload, int nodes) const;
+  std::expected<void, std::string> check(const ClusterSettings& settings, const std::string& workload, int nodes) const;
   // Corrects settings that flags have asked for, and that mean something else for this store.
   virtual void adjust(ClusterSettings& /*settings*/) const {}
 
@@ -188,9 +188,9 @@ class System {
 
   // Returns an error if these faults would void all guarantees that the store gives with these settings. `kill_targets`
   // is the value of the flag --kill.
-  virtual tl::expected<void, std::string> check_faults(const ClusterSettings& settings,
-                                                       const std::vector<std::string>& nemeses,
-                                                       const std::string& kill_targets) const;
+  virtual std::expected<void, std::string> check_faults(const ClusterSettings& settings,
+                                                        const std::vector<std::string>& nemeses,
+                                                        const std::string& kill_targets) const;
   // describe() returns the settings for reports, as pairs of label and text. The first text completes the phrase "5
   // nodes of NAME, …". By default that text names the store's consistency guarantees.
   struct Setting {
@@ -205,8 +205,8 @@ class System {
  protected:
   explicit System(Traits traits) : traits_(std::move(traits)) {}
   // The store-specific checks, which check() calls.
-  virtual tl::expected<void, std::string> check_settings(const ClusterSettings& settings, DataType data,
-                                                         int nodes) const;
+  virtual std::expected<void, std::string> check_settings(const ClusterSettings& settings, DataType data,
+                                                          int nodes) const;
 
   Traits traits_;
 };

@@ -1,11 +1,11 @@
 // How a connection over TCP writes requests and reads replies: by Redis' protocol (resp.h), or by HTTP.
 #pragma once
 
+#include <expected>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 #include <functional>
 #include <map>
@@ -19,7 +19,7 @@ class WireReader {
   virtual void feed(std::string_view bytes) = 0;
   // The next reply, if it has arrived whole. An error means that the protocol was violated, and that the connection can
   // no longer be used.
-  virtual tl::expected<std::optional<Reply>, std::string> next() = 0;
+  virtual std::expected<std::optional<Reply>, std::string> next() = 0;
   // After an error: true if it is the node's fault, and no limit of the harness.
   virtual bool is_garbled() const { return true; }
   // Called when the node has closed the connection. Returns the last reply, if the protocol marks the end of a reply by

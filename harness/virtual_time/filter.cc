@@ -49,7 +49,7 @@ std::vector<CallRule> rules_that_pass(long call, bool has_handler) {
 
 }  // namespace
 
-tl::expected<FilterCode, std::string> supervising_filter(const std::vector<CallRule>& of_extension) {
+std::expected<FilterCode, std::string> supervising_filter(const std::vector<CallRule>& of_extension) {
   std::vector<CallRule> rules;
   for (long call = 0; call < kFirstNewCall; ++call) {
     const auto given = std::ranges::find(of_extension, call, &CallRule::call);

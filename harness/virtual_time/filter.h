@@ -2,8 +2,8 @@
 // and stops the program at every other.
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/call_filter.h"
@@ -11,6 +11,6 @@
 namespace harness::vtime {
 
 // `of_extension` are the Extension's rules (supervisor.h).
-tl::expected<FilterCode, std::string> supervising_filter(const std::vector<CallRule>& of_extension);
+std::expected<FilterCode, std::string> supervising_filter(const std::vector<CallRule>& of_extension);
 
 }  // namespace harness::vtime

@@ -23,14 +23,14 @@ constexpr unsigned char kVdsoImage[] = {
 };
 static_assert(sizeof kVdsoImage <= kClockPageOffset);
 
-tl::unexpected<std::string> injection_error(const char* call, long result) {
+std::unexpected<std::string> injection_error(const char* call, long result) {
   errno = static_cast<int>(-result);
   return errno_error(call);
 }
 
 // Writes the replacement vDSO into the file, and maps the ClockPage that follows it in the file. The file is sealed, so
 // that the supervised process cannot invalidate the mapping by truncating the file.
-tl::expected<std::shared_ptr<volatile ClockPage>, std::string> fill_image_file(const Fd& file) {
+std::expected<std::shared_ptr<volatile ClockPage>, std::string> fill_image_file(const Fd& file) {
   if (::ftruncate(file.get(), kFileSize) != 0 || ::pwrite(file.get(), kVdsoImage, sizeof kVdsoImage, 0) < 0 ||
       ::fcntl(file.get(), F_ADD_SEALS, F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_SEAL) != 0) {
     return errno_error("writing the vDSO");
@@ -113,7 +113,7 @@ Address Injection::auxiliary_value(uint64_t type) const {
 
 // Gives the tracee a descriptor of `file`, and returns its number. The descriptor travels over a socket, because the
 // tracee may run as another user or with another root folder, and then could not open the file by a path.
-tl::expected<uint64_t, std::string> Injection::hand_over(const Fd& file) {
+std::expected<uint64_t, std::string> Injection::hand_over(const Fd& file) {
   DescriptorMessage message;
   const Address place = start_.rsp - sizeof message;
   if (const long made = call(SYS_socketpair, {AF_UNIX, SOCK_DGRAM, 0, place}); made < 0) {
@@ -138,9 +138,9 @@ tl::expected<uint64_t, std::string> Injection::hand_over(const Fd& file) {
   return descriptor;
 }
 
-tl::expected<Address, std::string> Injection::map_file(const Fd& file, size_t size) {
+std::expected<Address, std::string> Injection::map_file(const Fd& file, size_t size) {
   const auto descriptor = hand_over(file);
-  if (!descriptor) return tl::unexpected(descriptor.error());
+  if (!descriptor) return std::unexpected(descriptor.error());
   const long mapped = call(SYS_mmap, {0, size, PROT_READ | PROT_EXEC, MAP_PRIVATE, *descriptor, 0});
   call(SYS_close, {*descriptor});
   if (mapped < 0) return injection_error("mmap", mapped);
@@ -149,9 +149,9 @@ tl::expected<Address, std::string> Injection::map_file(const Fd& file, size_t si
 
 // The tracee itself creates the file that holds the replacement vDSO. It cannot inherit that file, because a sandboxed
 // program inherits no descriptors from the harness.
-tl::expected<std::shared_ptr<volatile ClockPage>, std::string> Injection::replace_vdso(const Fd& pidfd) {
+std::expected<std::shared_ptr<volatile ClockPage>, std::string> Injection::replace_vdso(const Fd& pidfd) {
   const Address entry = auxiliary_value(AT_SYSINFO_EHDR);
-  if (entry == 0) return tl::unexpected(std::string("the kernel gives programs no vDSO"));
+  if (entry == 0) return std::unexpected(std::string("the kernel gives programs no vDSO"));
   constexpr char kName[] = "vdso";
   const Address name = start_.rsp - sizeof kName;
   tracee_.put(name, kName);

@@ -2,10 +2,10 @@
 // through the auxiliary vector, so the replacement works for statically linked programs, too.
 #pragma once
 
+#include <expected>
 #include <initializer_list>
 #include <memory>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "harness/base/system_calls.h"
 #include "harness/virtual_time/clock_page.h"
@@ -35,14 +35,14 @@ class Injection {
   // The address of a value in the auxiliary vector; 0 if the vector has no entry of this type.
   Address auxiliary_value(uint64_t type) const;
   // Maps a file of this process into the tracee, as private, readable and executable memory. Returns the address.
-  tl::expected<Address, std::string> map_file(const Fd& file, size_t size);
+  std::expected<Address, std::string> map_file(const Fd& file, size_t size);
   // Replaces the vDSO by the one in vdso.cc. Returns the harness's mapping of the shared clock page. The process, and
   // any children that it forks later, read the time from that page.
-  tl::expected<std::shared_ptr<volatile ClockPage>, std::string> replace_vdso(const Fd& pidfd);
+  std::expected<std::shared_ptr<volatile ClockPage>, std::string> replace_vdso(const Fd& pidfd);
 
  private:
   bool run_to_call_boundary();
-  tl::expected<uint64_t, std::string> hand_over(const Fd& file);
+  std::expected<uint64_t, std::string> hand_over(const Fd& file);
 
   Tracee& tracee_;
   bool alive_;

@@ -51,27 +51,27 @@ bool submit_to_tracing(int socket, pid_t harness, const FilterCode& filter) {
 
 }  // namespace
 
-tl::expected<Launched, std::string> launch(const std::vector<std::string>& argv, Subprocess::Options options,
-                                           const std::vector<CallRule>* more_rules) {
-  static thread_local std::map<const void*, tl::expected<FilterCode, std::string>> filters;
+std::expected<Launched, std::string> launch(const std::vector<std::string>& argv, Subprocess::Options options,
+                                            const std::vector<CallRule>* more_rules) {
+  static thread_local std::map<const void*, std::expected<FilterCode, std::string>> filters;
   if (!filters.contains(more_rules))
     filters[more_rules] = supervising_filter(more_rules == nullptr ? std::vector<CallRule>() : *more_rules);
   const auto& filter = filters[more_rules];
-  if (!filter) return tl::unexpected(filter.error());
+  if (!filter) return std::unexpected(filter.error());
   auto ends = open_socket_pair(SOCK_SEQPACKET);
-  if (!ends) return tl::unexpected(ends.error());
+  if (!ends) return std::unexpected(ends.error());
   options.environment = fixed_environment(argv, std::move(options.environment));
   options.before_exec = [&, harness = ::getpid(), first = options.before_exec] {
     return (!first || first()) && submit_to_tracing(ends->theirs.get(), harness, *filter);
   };
   auto program = Subprocess::start(argv, options);
-  if (!program) return tl::unexpected(program.error());
+  if (!program) return std::unexpected(program.error());
   ends->theirs.close();
 
   pid_t id = 0;
   if (TEMP_FAILURE_RETRY(::read(ends->ours.get(), &id, sizeof id)) != sizeof id) {
     const auto started = program->started();
-    return tl::unexpected(started ? "its process ended at once" : started.error().text);
+    return std::unexpected(started ? "its process ended at once" : started.error().text);
   }
   constexpr long kOptions = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
                             PTRACE_O_TRACEEXEC | PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL;

@@ -4,8 +4,8 @@
 
 #include <sys/types.h>
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/call_filter.h"
@@ -18,8 +18,8 @@ struct Launched {
   pid_t id;  // the new process, which is stopped before it executes the program
 };
 // `more_rules` is null, or static.
-tl::expected<Launched, std::string> launch(const std::vector<std::string>& argv, Subprocess::Options options,
-                                           const std::vector<CallRule>* more_rules);
+std::expected<Launched, std::string> launch(const std::vector<std::string>& argv, Subprocess::Options options,
+                                            const std::vector<CallRule>* more_rules);
 
 // The name of a system call, such as "futex" for SYS_futex.
 std::string name_of_call(long number);

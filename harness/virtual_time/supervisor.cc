@@ -493,11 +493,11 @@ const std::string& why_unavailable() {
   return kWhy;
 }
 
-tl::expected<Supervisor::Started, std::string> Supervisor::start(const std::vector<std::string>& argv,
-                                                                 const Subprocess::Options& options, uint64_t seed,
-                                                                 Extension* extension) {
+std::expected<Supervisor::Started, std::string> Supervisor::start(const std::vector<std::string>& argv,
+                                                                  const Subprocess::Options& options, uint64_t seed,
+                                                                  Extension* extension) {
   auto launched = launch(argv, options, extension == nullptr ? nullptr : &extension->rules());
-  if (!launched) return tl::unexpected(launched.error());
+  if (!launched) return std::unexpected(launched.error());
   auto supervisor = std::make_unique<PtraceSupervisor>(launched->id, launched->program.subreaper(), seed, extension);
   if (!supervisor->has_ticker()) return errno_error("timer_create");
   return Started{std::move(launched->program), std::move(supervisor)};

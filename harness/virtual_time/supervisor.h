@@ -14,11 +14,11 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/call_filter.h"
@@ -69,9 +69,9 @@ class Supervisor {
     std::unique_ptr<Supervisor> supervisor;
   };
   // The program does nothing until run() is called.
-  static tl::expected<Started, std::string> start(const std::vector<std::string>& argv,
-                                                  const Subprocess::Options& options, uint64_t seed,
-                                                  Extension* extension = nullptr);
+  static std::expected<Started, std::string> start(const std::vector<std::string>& argv,
+                                                   const Subprocess::Options& options, uint64_t seed,
+                                                   Extension* extension = nullptr);
   virtual ~Supervisor() = default;  // kills all processes of the program
 
   struct Rest {

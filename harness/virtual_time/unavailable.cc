@@ -8,10 +8,10 @@ const std::string& why_unavailable() {
   return kWhy;
 }
 
-tl::expected<Supervisor::Started, std::string> Supervisor::start(const std::vector<std::string>& /*argv*/,
-                                                                 const Subprocess::Options& /*options*/,
-                                                                 uint64_t /*seed*/, Extension* /*extension*/) {
-  return tl::unexpected(why_unavailable());
+std::expected<Supervisor::Started, std::string> Supervisor::start(const std::vector<std::string>& /*argv*/,
+                                                                  const Subprocess::Options& /*options*/,
+                                                                  uint64_t /*seed*/, Extension* /*extension*/) {
+  return std::unexpected(why_unavailable());
 }
 
 }  // namespace harness::vtime

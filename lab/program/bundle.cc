@@ -64,7 +64,7 @@ std::vector<fs::path> loaded_libraries() {
 
 std::string place_of_library(const std::string& name) {
   if (name.starts_with("ld-") || name == "loader") return "program/loader";
-  for (const char* system : {"libc.", "libm.", "libdl.", "librt.", "libpthread.", "libstdc++.", "libgcc_s."}) {
+  for (const char* system : {"libc.", "libm.", "libdl.", "librt.", "libpthread.", "libgcc_s."}) {
     if (name.starts_with(system)) return "program/system/" + name;
   }
   return "program/lib/" + name;
@@ -87,7 +87,7 @@ std::string little_endian(int size, std::initializer_list<uint64_t> numbers) {
 
 }  // namespace
 
-tl::expected<void, std::string> add_file(Bundle& bundle, const std::string& name, const fs::path& file) {
+std::expected<void, std::string> add_file(Bundle& bundle, const std::string& name, const fs::path& file) {
   const std::ifstream in(file, std::ios::binary);
   if (!in) return errno_error(file.string());
   std::ostringstream bytes;
@@ -96,7 +96,7 @@ tl::expected<void, std::string> add_file(Bundle& bundle, const std::string& name
   return {};
 }
 
-tl::expected<void, std::string> add_this_program(Bundle& bundle) {
+std::expected<void, std::string> add_this_program(Bundle& bundle) {
   bundle["bin/harness"] = kLauncher;
   std::error_code ignored;
   fs::path program = fs::read_symlink("/proc/self/exe", ignored);
@@ -113,7 +113,7 @@ tl::expected<void, std::string> add_this_program(Bundle& bundle) {
   return {};
 }
 
-tl::expected<void, std::string> write_folder(const Bundle& bundle, const fs::path& folder) {
+std::expected<void, std::string> write_folder(const Bundle& bundle, const fs::path& folder) {
   constexpr auto kExecute = fs::perms::owner_exec | fs::perms::group_exec | fs::perms::others_exec;
   for (const auto& [name, bytes] : bundle) {
     const fs::path file = folder / name;
@@ -125,7 +125,7 @@ tl::expected<void, std::string> write_folder(const Bundle& bundle, const fs::pat
   return {};
 }
 
-tl::expected<void, std::string> write_zip(const Bundle& bundle, const fs::path& file) {
+std::expected<void, std::string> write_zip(const Bundle& bundle, const fs::path& file) {
   constexpr uint64_t kVersion = 10, kMadeOnUnix = 0x0300 | kVersion, kUtf8 = 0x0800, kFirstOf1980 = 0x21;
   std::string entries, directory;
   for (const auto& [name, bytes] : bundle) {

@@ -17,29 +17,29 @@ namespace fs = std::filesystem;
 namespace {
 
 // Takes only sources, headers and lab.toml: a program that was built in the folder would give the solution away.
-tl::expected<Bundle, std::string> files_at_stage(const fs::path& folder, int solved) {
+std::expected<Bundle, std::string> files_at_stage(const fs::path& folder, int solved) {
   Bundle files;
   std::error_code ignored;  // lab.toml is then missing
   for (const fs::path& file : fs::directory_iterator(folder, ignored)) {
     const std::string name = file.filename();
     if (!is_source_file(file) && file.extension() != ".h" && name != Work::kFile) continue;
-    if (auto added = add_file(files, name, file); !added) return tl::unexpected(added.error());
+    if (auto added = add_file(files, name, file); !added) return std::unexpected(added.error());
     const auto text = stage_of(files[name], solved);
-    if (!text) return tl::unexpected(fmt::format("{}: {}", file.string(), text.error()));
+    if (!text) return std::unexpected(fmt::format("{}: {}", file.string(), text.error()));
     files[name] = *text;
   }
-  if (!files.contains(Work::kFile)) return tl::unexpected(fmt::format("{} has no {}", folder.string(), Work::kFile));
+  if (!files.contains(Work::kFile)) return std::unexpected(fmt::format("{} has no {}", folder.string(), Work::kFile));
   if (const auto done = resolve_includes(files); !done)
-    return tl::unexpected(fmt::format("{}: {}", folder.string(), done.error()));
+    return std::unexpected(fmt::format("{}: {}", folder.string(), done.error()));
   return files;
 }
 
-tl::expected<Bundle, std::string> derive(const Exercise& exercise, const std::string& language, Code code) {
+std::expected<Bundle, std::string> derive(const Exercise& exercise, const std::string& language, Code code) {
   const fs::path folder = exercise.starters_folder() / language;
   auto starter = files_at_stage(folder, exercise.number - 1), solution = files_at_stage(folder, exercise.number);
   if (!starter || !solution) return starter ? solution : starter;
   if (*starter == *solution) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("{} has no marker [{}], so the starter would be the solution", folder.string(), exercise.number));
   }
   Bundle& files = code == Code::kStarter ? *starter : *solution;
@@ -48,21 +48,21 @@ tl::expected<Bundle, std::string> derive(const Exercise& exercise, const std::st
   return std::move(files);
 }
 
-tl::expected<Bundle, std::string> all_files_in(const fs::path& folder) {
+std::expected<Bundle, std::string> all_files_in(const fs::path& folder) {
   Bundle files;
   std::error_code error;
   fs::recursive_directory_iterator entry(folder, fs::directory_options::follow_directory_symlink, error);
   for (; !error && entry != fs::recursive_directory_iterator(); entry.increment(error)) {
     if (std::error_code ignored; entry->is_directory(ignored)) continue;
     if (auto added = add_file(files, entry->path().lexically_relative(folder), *entry); !added)
-      return tl::unexpected(added.error());
+      return std::unexpected(added.error());
   }
-  if (error) return tl::unexpected(fmt::format("{}: {}", folder.string(), error.message()));
+  if (error) return std::unexpected(fmt::format("{}: {}", folder.string(), error.message()));
   return files;
 }
 
-tl::unexpected<std::string> no_starters(const Exercise& exercise) {
-  return tl::unexpected(fmt::format(
+std::unexpected<std::string> no_starters(const Exercise& exercise) {
+  return std::unexpected(fmt::format(
       "exercise {} has no starter: {} has no folder of a language{}", exercise.number,
       exercise.starters_folder().string(),
       exercise.derived() ? ". An export leaves out a starter that solves an exercise which may still be due" : ""));
@@ -75,53 +75,53 @@ bool is_source_file(const fs::path& file) {
   return !file.filename().native().starts_with('.') && std::ranges::count(kExtensions, file.extension().native()) > 0;
 }
 
-tl::expected<Bundle, std::string> read_code(const Exercise& exercise, const std::string& language, Code code) {
+std::expected<Bundle, std::string> read_code(const Exercise& exercise, const std::string& language, Code code) {
   if (code == Code::kSolution && exercise.personal())
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("--solution: in exercise {}, each student has a different task", exercise.number));
   const std::vector<std::string> languages = exercise.languages();
   if (languages.empty()) return no_starters(exercise);
   if (std::ranges::count(languages, language) == 0) {
-    return tl::unexpected(fmt::format("--language {}: exercise {} can be done in {}", language, exercise.number,
-                                      fmt::join(languages, ", ")));
+    return std::unexpected(fmt::format("--language {}: exercise {} can be done in {}", language, exercise.number,
+                                       fmt::join(languages, ", ")));
   }
   if (exercise.derived()) return derive(exercise, language, code);
   const fs::path from = exercise.folder / (code == Code::kStarter ? "start" : "solutions") / language;
   if (std::error_code ignored; code == Code::kSolution && !fs::exists(from, ignored)) {
-    return tl::unexpected(fmt::format("--solution: this lab has no solution of exercise {} in {}; exports have none",
-                                      exercise.number, language));
+    return std::unexpected(fmt::format("--solution: this lab has no solution of exercise {} in {}; exports have none",
+                                       exercise.number, language));
   }
   return all_files_in(from);
 }
 
-tl::expected<void, std::string> add_derived_starters(Bundle& bundle, const Exercise& exercise) {
+std::expected<void, std::string> add_derived_starters(Bundle& bundle, const Exercise& exercise) {
   if (!exercise.derived()) return {};
   if (exercise.languages().empty()) return no_starters(exercise);
   for (const std::string& language : exercise.languages()) {
     const auto files = derive(exercise, language, Code::kStarter);
-    if (!files) return tl::unexpected(files.error());
+    if (!files) return std::unexpected(files.error());
     for (const auto& [name, text] : *files)
       bundle[fmt::format("lab/{}/start/{}/{}", exercise.name(), language, name)] = text;
   }
   return {};
 }
 
-tl::expected<Bundle, std::string> read_checks(const Exercise& exercise) {
+std::expected<Bundle, std::string> read_checks(const Exercise& exercise) {
   Bundle checks;
   std::error_code missing;
   for (const auto& entry : fs::directory_iterator(exercise.folder / "checks", missing)) {
     if (!entry.is_regular_file(missing)) continue;
-    if (auto added = add_file(checks, entry.path().filename(), entry); !added) return tl::unexpected(added.error());
+    if (auto added = add_file(checks, entry.path().filename(), entry); !added) return std::unexpected(added.error());
   }
   return checks;
 }
 
-tl::expected<void, std::string> write_checks(const Bundle& checks, const fs::path& work) {
+std::expected<void, std::string> write_checks(const Bundle& checks, const fs::path& work) {
   if (checks.empty()) return {};
   const fs::path folder = work / ".checks";
   std::error_code error;
   fs::remove_all(folder, error);
-  if (error) return tl::unexpected(fmt::format("{} cannot be replaced: {}", folder.string(), error.message()));
+  if (error) return std::unexpected(fmt::format("{} cannot be replaced: {}", folder.string(), error.message()));
   return write_folder(checks, folder);
 }
 

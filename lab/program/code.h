@@ -2,9 +2,9 @@
 // exercise's source (stages.h).
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "lab/program/bundle.h"
 #include "lab/program/exercise.h"
@@ -20,14 +20,14 @@ enum class Code { kStarter, kSolution };
 bool is_source_file(const std::filesystem::path& file);
 
 // The files of the code in one language, with its lab.toml.
-tl::expected<Bundle, std::string> read_code(const Exercise& exercise, const std::string& language, Code code);
+std::expected<Bundle, std::string> read_code(const Exercise& exercise, const std::string& language, Code code);
 
 // Adds the folder start/ that students get, if the exercise derives its starters.
-tl::expected<void, std::string> add_derived_starters(Bundle& bundle, const Exercise& exercise);
+std::expected<void, std::string> add_derived_starters(Bundle& bundle, const Exercise& exercise);
 
 // The files in the exercise's folder checks/, if it has one: its scenarios and invariants.
-tl::expected<Bundle, std::string> read_checks(const Exercise& exercise);
+std::expected<Bundle, std::string> read_checks(const Exercise& exercise);
 // Replaces the folder .checks/ of a work folder by these files. They run from there, because the sandbox hides the lab.
-tl::expected<void, std::string> write_checks(const Bundle& checks, const std::filesystem::path& work);
+std::expected<void, std::string> write_checks(const Bundle& checks, const std::filesystem::path& work);
 
 }  // namespace harness::lab

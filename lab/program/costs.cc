@@ -189,7 +189,7 @@ Cost::Count repair_time(Scene& scene, int key, int reader) {
     return scene.held(0, key) == scene.held(1, key) && scene.held(1, key) == scene.held(2, key);
   };
   const auto failed = [reader](const char* how) {
-    return tl::unexpected(fmt::format("The read through {} {}.", World::name(reader), how));
+    return std::unexpected(fmt::format("The read through {} {}.", World::name(reader), how));
   };
   const auto disks = [&] { return scene.held(0, key) + scene.held(1, key) + scene.held(2, key); };
   const std::string before = disks();
@@ -245,8 +245,8 @@ Cost::Count write_time(const plugin::Plug* part, Story& story) {
   const std::string end = fmt::format("{} writes are acknowledged; the three disks have begun {}", scene.answered(),
                                       checkers::count(syncs, "sync"));
   if (are_answered) return scene.end((scene.time().now() - began) / 1ms, end);
-  return scene.end(tl::unexpected(fmt::format("The writes wait too long: after 2 s only {} of them are acknowledged.",
-                                              scene.answered())),
+  return scene.end(std::unexpected(fmt::format("The writes wait too long: after 2 s only {} of them are acknowledged.",
+                                               scene.answered())),
                    end);
 }
 
@@ -287,12 +287,12 @@ Cost::Count sync_bytes(const plugin::Plug* part, Story& story) {
   scene.tell("n3 is back, and has missed a newer write of key:0", 2);
   scene.time().run_for(5s);
   if (scene.held(2, 0) != scene.held(0, 0)) {
-    return scene.end(tl::unexpected<std::string>("The missed write is not repaired: after 5 s n3 still lacks it."),
+    return scene.end(std::unexpected<std::string>("The missed write is not repaired: after 5 s n3 still lacks it."),
                      "n3 still has the old version of key:0");
   }
   if (Story other; !finds_all_differences(part, other)) {
     story = std::move(other);
-    return tl::unexpected<std::string>(
+    return std::unexpected<std::string>(
         "One missed write is repaired, but when n3 has missed 100 writes, it still lacks some of them after 5 s.");
   }
   return scene.end(scene.story().bytes_sent(), "n3 has the write");
@@ -422,11 +422,11 @@ Cost::Count copies_kept(const plugin::Plug* part, Story& story) {
   scene.story().add(Row::kFound, -1, "the four disks should have 300 records together, and n4 its share");
   bool moved = false;
   for (int number = 0; number < kSceneKeys; ++number) moved = moved || !scene.held(3, number).empty();
-  if (!moved) return tl::unexpected<std::string>("After 20 s the new node holds none of the keys.");
+  if (!moved) return std::unexpected<std::string>("After 20 s the new node holds none of the keys.");
   const int64_t copies = scene.items(Table::kRecords);
   if (copies > int64_t{3} * kSceneKeys) return copies;
   for (const auto variant : {join_that_stalls, join_that_one_misses, records_left_behind}) {
-    if (const char* wrong = variant(part, story)) return tl::unexpected<std::string>(wrong);
+    if (const char* wrong = variant(part, story)) return std::unexpected<std::string>(wrong);
   }
   return copies;
 }

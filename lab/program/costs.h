@@ -6,9 +6,9 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "node/plugin/part.h"
@@ -20,7 +20,7 @@ struct Story;
 namespace harness::lab {
 
 struct Cost {
-  using Count = tl::expected<int64_t, std::string>;  // the error says why nothing could be measured
+  using Count = std::expected<int64_t, std::string>;  // the error says why nothing could be measured
 
   std::string_view name;                                   // as exercise.toml names it
   std::string_view scene;                                  // describes the measured scenario to the student

@@ -109,13 +109,13 @@ std::string read(const toml::table& table, Exercise& exercise) {
 }
 
 // Call this for later exercises first, or they would get twice what an earlier one repeats.
-tl::expected<void, std::string> add_repeats(Exercise& exercise, const std::vector<Exercise>& all) {
+std::expected<void, std::string> add_repeats(Exercise& exercise, const std::vector<Exercise>& all) {
   for (Step& step : exercise.steps) {
     for (const std::string& name : step.repeats) {
       const auto earlier = std::ranges::find(all, name, &Exercise::name);
       if (earlier == all.end() || earlier->number >= exercise.number) {
-        return tl::unexpected(fmt::format("{}: step.repeats names {}, which is no earlier exercise of this lab",
-                                          (exercise.folder / kDescription).string(), name));
+        return std::unexpected(fmt::format("{}: step.repeats names {}, which is no earlier exercise of this lab",
+                                           (exercise.folder / kDescription).string(), name));
       }
       for (const Step& repeated : earlier->steps) {
         step.schedules.insert(step.schedules.end(), repeated.schedules.begin(), repeated.schedules.end());
@@ -162,10 +162,10 @@ std::vector<std::string> Exercise::languages() const {
   return names;
 }
 
-tl::expected<fs::path, std::string> find_lab(const std::string& given) {
+std::expected<fs::path, std::string> find_lab(const std::string& given) {
   if (!given.empty()) {
     if (is_lab(given)) return fs::absolute(given);
-    return tl::unexpected(fmt::format("{} contains no exercise: no NN-name/{} was found", given, kDescription));
+    return std::unexpected(fmt::format("{} contains no exercise: no NN-name/{} was found", given, kDescription));
   }
   if (const char* named = std::getenv("DYNAMOCS_LAB"); named != nullptr && *named != 0) return find_lab(named);
   std::error_code ignored;
@@ -175,10 +175,10 @@ tl::expected<fs::path, std::string> find_lab(const std::string& given) {
                                  program / "../../../lab"}) {
     if (is_lab(folder)) return fs::canonical(folder);
   }
-  return tl::unexpected(std::string("there are no exercises here: change to the lab's folder, or pass it with --lab"));
+  return std::unexpected(std::string("there are no exercises here: change to the lab's folder, or pass it with --lab"));
 }
 
-tl::expected<std::vector<Exercise>, std::string> read_exercises(const fs::path& lab) {
+std::expected<std::vector<Exercise>, std::string> read_exercises(const fs::path& lab) {
   std::vector<Exercise> all;
   std::error_code ignored;
   for (const auto& entry : fs::directory_iterator(lab, ignored)) {
@@ -189,16 +189,16 @@ tl::expected<std::vector<Exercise>, std::string> read_exercises(const fs::path& 
     const std::string name = exercise.name();
     const auto [rest, error] = std::from_chars(name.data(), name.data() + name.size(), exercise.number);
     if (error != std::errc() || *rest != '-') {
-      return tl::unexpected(fmt::format("{}: the folder's name must have the form NN-name, as in 02-unique-names",
-                                        entry.path().string()));
+      return std::unexpected(fmt::format("{}: the folder's name must have the form NN-name, as in 02-unique-names",
+                                         entry.path().string()));
     }
     const auto done = read_toml(file, [&exercise](const toml::table& table) { return read(table, exercise); });
-    if (!done) return tl::unexpected(done.error());
+    if (!done) return std::unexpected(done.error());
     all.push_back(std::move(exercise));
   }
   std::sort(all.begin(), all.end(), [](const Exercise& a, const Exercise& b) { return a.number < b.number; });
   for (auto exercise = all.rbegin(); exercise != all.rend(); ++exercise) {
-    if (const auto added = add_repeats(*exercise, all); !added) return tl::unexpected(added.error());
+    if (const auto added = add_repeats(*exercise, all); !added) return std::unexpected(added.error());
   }
   return all;
 }

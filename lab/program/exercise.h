@@ -2,9 +2,9 @@
 // lists the graded steps. lab/teacher.md describes that file.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 namespace harness::lab {
@@ -77,9 +77,9 @@ struct Exercise {
 
 // Finds the folder with the exercises. Uses `given` if it is not empty. Otherwise tries the working directory, its
 // subfolder lab/, and the lab that was installed with this program.
-tl::expected<std::filesystem::path, std::string> find_lab(const std::string& given);
+std::expected<std::filesystem::path, std::string> find_lab(const std::string& given);
 
 // All exercises of a lab, by number. The error names the file and the line.
-tl::expected<std::vector<Exercise>, std::string> read_exercises(const std::filesystem::path& lab);
+std::expected<std::vector<Exercise>, std::string> read_exercises(const std::filesystem::path& lab);
 
 }  // namespace harness::lab

@@ -93,14 +93,14 @@ class Grader {
     fs::permissions(scratch_.path(), fs::perms::group_exec | fs::perms::others_exec, fs::perm_options::add);
   }
 
-  tl::expected<std::vector<Grade>, std::string> run() {
+  std::expected<std::vector<Grade>, std::string> run() {
     const auto at_once = static_cast<size_t>(std::max(1, settings_.jobs));
     while ((begun_ < submissions_.size() || children_.any_running()) && error_.empty() && !Signals::interrupted()) {
       while (begun_ < submissions_.size() && under_way_ < at_once) begin();
       for (const Children::Event& event : children_.poll(kPollInterval)) handle(event);
     }
     children_.kill_all();
-    if (!error_.empty()) return tl::unexpected(error_);
+    if (!error_.empty()) return std::unexpected(error_);
     if (!settings_.practice) note_copies();
     return std::move(grades_);
   }
@@ -279,12 +279,12 @@ int Grade::undecided() const {
   return all;
 }
 
-tl::expected<std::vector<Grade>, std::string> grade(const Exercise& exercise, const std::vector<fs::path>& submissions,
-                                                    const GradeSettings& settings, const GradeProgress& progress) {
+std::expected<std::vector<Grade>, std::string> grade(const Exercise& exercise, const std::vector<fs::path>& submissions,
+                                                     const GradeSettings& settings, const GradeProgress& progress) {
   for (const std::string& command : {exercise.invariants, exercise.scenarios}) {
     const std::vector<std::string> words = words_of(command);
     if (!words.empty() && words.front().find('/') == std::string::npos && find_program(words.front()).empty())
-      return tl::unexpected(
+      return std::unexpected(
           fmt::format("the checks of exercise {} need {}, which is not on PATH", exercise.number, words.front()));
   }
   return Grader(exercise, submissions, settings, progress).run();

@@ -2,10 +2,10 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "lab/program/attempt.h"
@@ -48,9 +48,9 @@ using GradeProgress = std::function<void(const Grade& grade, const StepGrade* st
 
 // Returns the grades in the order of `submissions` (submission.h), which must exist. A broken submission affects only
 // its own grade. The error says why no sandbox can be made.
-tl::expected<std::vector<Grade>, std::string> grade(const Exercise& exercise,
-                                                    const std::vector<std::filesystem::path>& submissions,
-                                                    const GradeSettings& settings, const GradeProgress& progress);
+std::expected<std::vector<Grade>, std::string> grade(const Exercise& exercise,
+                                                     const std::vector<std::filesystem::path>& submissions,
+                                                     const GradeSettings& settings, const GradeProgress& progress);
 
 // Returns a warning for each sandbox protection that is unavailable on this machine. Each warning names the
 // consequence.

@@ -65,7 +65,7 @@ exit 0
 )";
 
 // Adds everything in `folder` that students may see to the bundle, under the path `place`.
-tl::expected<void, std::string> add_for_students(Bundle& bundle, const fs::path& place, const fs::path& folder) {
+std::expected<void, std::string> add_for_students(Bundle& bundle, const fs::path& place, const fs::path& folder) {
   std::error_code error;
   for (fs::directory_iterator entry(folder, error); !error && entry != fs::directory_iterator();
        entry.increment(error)) {
@@ -75,7 +75,7 @@ tl::expected<void, std::string> add_for_students(Bundle& bundle, const fs::path&
                                             : add_file(bundle, place / name, *entry);
     if (!added) return added;
   }
-  if (error) return tl::unexpected(fmt::format("{}: {}", folder.string(), error.message()));
+  if (error) return std::unexpected(fmt::format("{}: {}", folder.string(), error.message()));
   return {};
 }
 
@@ -90,12 +90,12 @@ void remove_folder(Bundle& bundle, const fs::path& folder) {
 }
 
 // Completes the exercises in the bundle with their starters, and removes what is not handed out yet.
-tl::expected<Export, std::string> choose_exercises(Bundle& bundle, const std::vector<Exercise>& all,
-                                                   const std::vector<int>& through) {
+std::expected<Export, std::string> choose_exercises(Bundle& bundle, const std::vector<Exercise>& all,
+                                                    const std::vector<int>& through) {
   std::vector<Exercise> reached;
   for (const int number : through) {
     const auto found = std::ranges::find(all, number, &Exercise::number);
-    if (found == all.end()) return tl::unexpected(fmt::format("--through {0}: there is no exercise {0}", number));
+    if (found == all.end()) return std::unexpected(fmt::format("--through {0}: there is no exercise {0}", number));
     reached.push_back(*found);
   }
   Export result;
@@ -117,7 +117,7 @@ tl::expected<Export, std::string> choose_exercises(Bundle& bundle, const std::ve
       result.withheld.insert(exercise.number);
       continue;
     }
-    if (auto added = add_derived_starters(bundle, exercise); !added) return tl::unexpected(added.error());
+    if (auto added = add_derived_starters(bundle, exercise); !added) return std::unexpected(added.error());
     result.solved.merge(solved);
   }
   return result;
@@ -125,11 +125,11 @@ tl::expected<Export, std::string> choose_exercises(Bundle& bundle, const std::ve
 
 }  // namespace
 
-tl::expected<Export, std::string> export_lab(const fs::path& lab, const std::vector<int>& through,
-                                             const fs::path& folder) {
+std::expected<Export, std::string> export_lab(const fs::path& lab, const std::vector<int>& through,
+                                              const fs::path& folder) {
   std::error_code error;
   if (fs::exists(folder, error) && !fs::is_empty(folder, error)) {
-    return tl::unexpected(fmt::format("{}: the folder is not empty", folder.string()));
+    return std::unexpected(fmt::format("{}: the folder is not empty", folder.string()));
   }
   Bundle bundle;
   auto result = add_for_students(bundle, "lab", lab)
@@ -154,8 +154,8 @@ tl::expected<Export, std::string> export_lab(const fs::path& lab, const std::vec
   });
 }
 
-tl::expected<void, std::string> write_autograder(const Exercise& exercise, const Autograder& settings,
-                                                 const fs::path& zip) {
+std::expected<void, std::string> write_autograder(const Exercise& exercise, const Autograder& settings,
+                                                  const fs::path& zip) {
   Bundle bundle{
       {"setup.sh", fmt::format(fmt::runtime(kSetup), fmt::arg("packages", packages_for(exercise)))},
       {"run_autograder", fmt::format(fmt::runtime(kRunAutograder), fmt::arg("exercise", exercise.number),
@@ -170,9 +170,9 @@ tl::expected<void, std::string> write_autograder(const Exercise& exercise, const
   }
   return add_for_students(bundle, fs::path("lab") / exercise.name(), exercise.folder)
       .and_then([&] { return add_derived_starters(bundle, exercise); })
-      .map([&] { add_originals(bundle, exercise); })
+      .transform([&] { add_originals(bundle, exercise); })
       .and_then([&] { return add_this_program(bundle); })
-      .map([&] { bundle.erase("program/harness-bench"); })
+      .transform([&] { bundle.erase("program/harness-bench"); })
       .and_then([&] { return write_zip(bundle, zip); });
 }
 

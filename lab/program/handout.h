@@ -3,10 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <set>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "lab/program/exercise.h"
@@ -23,8 +23,8 @@ struct Export {
 // `through` has the exercises that the course has reached, or is empty for the whole lab. The export ends with the
 // highest of them. Projects can be taught in any order, so it has a starter that solves an earlier exercise only if
 // the course has reached that starter in its own project.
-tl::expected<Export, std::string> export_lab(const std::filesystem::path& lab, const std::vector<int>& through,
-                                             const std::filesystem::path& folder);
+std::expected<Export, std::string> export_lab(const std::filesystem::path& lab, const std::vector<int>& through,
+                                              const std::filesystem::path& folder);
 
 struct Autograder {
   uint64_t seed = 0;
@@ -32,7 +32,7 @@ struct Autograder {
 };
 
 // Writes the zip file that Gradescope builds an autograder from.
-tl::expected<void, std::string> write_autograder(const Exercise& exercise, const Autograder& settings,
-                                                 const std::filesystem::path& zip);
+std::expected<void, std::string> write_autograder(const Exercise& exercise, const Autograder& settings,
+                                                  const std::filesystem::path& zip);
 
 }  // namespace harness::lab

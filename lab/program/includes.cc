@@ -36,7 +36,7 @@ std::string without_imports_of(const std::string& source, const std::string& inc
 
 }  // namespace
 
-tl::expected<void, std::string> resolve_includes(Bundle& files) {
+std::expected<void, std::string> resolve_includes(Bundle& files) {
   const Bundle originals = files;
   std::set<std::string> included;
   for (const auto& [name, source] : originals) {
@@ -50,7 +50,7 @@ tl::expected<void, std::string> resolve_includes(Bundle& files) {
       }
       const auto file = originals.find(other);
       if (file == originals.end() || file->first == name)
-        return tl::unexpected(fmt::format("{} includes {}, which is no other source file there", name, other));
+        return std::unexpected(fmt::format("{} includes {}, which is no other source file there", name, other));
       text += without_imports_of(source + text, file->second);
       included.insert(file->first);
     }

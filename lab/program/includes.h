@@ -2,8 +2,8 @@
 // comment `# [include NAME]` or `// [include NAME]` stands for the file NAME of the same folder.
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "lab/program/bundle.h"
 
@@ -11,6 +11,6 @@ namespace harness::lab {
 
 // Replaces each such line by the file's text, and removes that file from `files`. Imports that the source already has
 // are not repeated. If an included file includes another, the source must include that one first.
-tl::expected<void, std::string> resolve_includes(Bundle& files);
+std::expected<void, std::string> resolve_includes(Bundle& files);
 
 }  // namespace harness::lab

@@ -75,30 +75,30 @@ struct LabFlags {
 
 // Reads the exercises of the lab that --lab names. Without that flag, it uses the lab named in the work folder's
 // lab.toml, or else the default lab.
-tl::expected<std::vector<Exercise>, std::string> find_exercises(const LabFlags& flags) {
+std::expected<std::vector<Exercise>, std::string> find_exercises(const LabFlags& flags) {
   std::string named = flags.lab;
   const auto work = lab::read_work(flags.work.empty() ? "." : flags.work);
   std::error_code ignored;
   if (named.empty() && work && fs::exists(work->lab, ignored)) named = work->lab;
   const auto lab = lab::find_lab(named);
-  if (!lab) return tl::unexpected(lab.error());
+  if (!lab) return std::unexpected(lab.error());
   return lab::read_exercises(*lab);
 }
 
 // The exercise named on the command line, or else the exercise that the work folder belongs to.
-tl::expected<Exercise, std::string> find_exercise(const LabFlags& flags) {
+std::expected<Exercise, std::string> find_exercise(const LabFlags& flags) {
   const auto all = find_exercises(flags);
-  if (!all) return tl::unexpected(all.error());
+  if (!all) return std::unexpected(all.error());
   int number = flags.number;
   if (number == 0) {
     const auto work = lab::read_work(flags.work.empty() ? "." : flags.work);
-    if (!work) return tl::unexpected(work.error());
+    if (!work) return std::unexpected(work.error());
     number = work->exercise;
   }
   for (const Exercise& exercise : *all) {
     if (exercise.number == number) return exercise;
   }
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("there is no exercise {}: run {} lab list to see the exercises", number, program_name()));
 }
 
@@ -241,19 +241,19 @@ lab::Harness this_harness() {
 
 // Finds the student's work folder. It is the folder given by --work. Without that flag, it is the working directory, or
 // the subfolder that `lab start` created there.
-tl::expected<Work, std::string> find_work(const LabFlags& flags) {
+std::expected<Work, std::string> find_work(const LabFlags& flags) {
   if (!flags.work.empty()) return lab::read_work(flags.work);
   auto here = lab::read_work(".");
   if (flags.number == 0 || (here && here->exercise == flags.number)) return here;
   const auto exercise = find_exercise(flags);
-  if (!exercise) return tl::unexpected(exercise.error());
+  if (!exercise) return std::unexpected(exercise.error());
   return lab::read_work(exercise->name());
 }
 
-tl::expected<std::chrono::milliseconds, std::string> time_allowed(const std::string& typed) {
+std::expected<std::chrono::milliseconds, std::string> time_allowed(const std::string& typed) {
   auto time = parse_duration(typed);
   if (time && time->count() > 0) return time;
-  return tl::unexpected("--time: " + (time ? "the value must be greater than 0" : time.error()));
+  return std::unexpected("--time: " + (time ? "the value must be greater than 0" : time.error()));
 }
 
 int check_work(LabFlags flags) {
@@ -309,11 +309,12 @@ int check_work(LabFlags flags) {
 }
 
 // The submissions on the command line, or else the student's own work folder.
-tl::expected<std::vector<fs::path>, std::string> find_submissions(const LabFlags& flags) {
-  if (flags.submissions.empty()) return find_work(flags).map([](const Work& work) { return std::vector{work.folder}; });
+std::expected<std::vector<fs::path>, std::string> find_submissions(const LabFlags& flags) {
+  if (flags.submissions.empty())
+    return find_work(flags).transform([](const Work& work) { return std::vector{work.folder}; });
   for (const std::string& each : flags.submissions) {
     if (std::error_code ignored; !fs::exists(each, ignored))
-      return tl::unexpected(defused(each) + ": there is no such folder or file");
+      return std::unexpected(defused(each) + ": there is no such folder or file");
   }
   return std::vector<fs::path>(flags.submissions.begin(), flags.submissions.end());
 }

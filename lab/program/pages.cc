@@ -59,7 +59,7 @@ std::string without_dead_links(const std::string& page, const fs::path& folder, 
   });
 }
 
-tl::expected<void, std::string> add_instructions(Bundle& work, const Exercise& exercise) {
+std::expected<void, std::string> add_instructions(Bundle& work, const Exercise& exercise) {
   constexpr const char* kReadme = "README.md";
   if (auto added = add_file(work, kReadme, exercise.folder / kReadme); !added) return added;
   const fs::path folder = fs::absolute(exercise.folder).lexically_normal(), top = folder.parent_path().parent_path();

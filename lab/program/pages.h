@@ -1,9 +1,9 @@
 // Keeps the links of the course's pages working when the pages are copied into an export or a work folder.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "lab/program/bundle.h"
 #include "lab/program/exercise.h"
@@ -18,6 +18,6 @@ std::string without_dead_links(const std::string& page, const std::filesystem::p
 
 // Adds the exercise's README.md to the files of a work folder, and in .pages/ the files that it links to. So the folder
 // can be moved, and no link leads back into the lab, where the solutions may be.
-tl::expected<void, std::string> add_instructions(Bundle& work, const Exercise& exercise);
+std::expected<void, std::string> add_instructions(Bundle& work, const Exercise& exercise);
 
 }  // namespace harness::lab

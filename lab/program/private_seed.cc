@@ -19,7 +19,7 @@ uint64_t random_seed() {
   return kBeyondPractice + std::random_device()();
 }
 
-tl::expected<PrivateSeed, std::string> private_seed() {
+std::expected<PrivateSeed, std::string> private_seed() {
   const char *state = std::getenv("XDG_STATE_HOME"), *home = std::getenv("HOME");
   const std::filesystem::path folder = state != nullptr && *state != '\0'
                                            ? std::filesystem::path(state)
@@ -30,10 +30,11 @@ tl::expected<PrivateSeed, std::string> private_seed() {
   // The lock makes two graders that start together agree.
   const Fd file(::open(kept.file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (!file || ::flock(file.get(), LOCK_EX) != 0)
-    return tl::unexpected(errno_text("cannot keep a private seed in " + kept.file.string()) + "; give one with --seed");
+    return std::unexpected(errno_text("cannot keep a private seed in " + kept.file.string()) +
+                           "; give one with --seed");
   if (::lseek(file.get(), 0, SEEK_END) == 0) ::dprintf(file.get(), "%s\n", std::to_string(random_seed()).c_str());
   if (std::ifstream(kept.file) >> kept.seed) return kept;
-  return tl::unexpected(fmt::format("{} contains no seed: remove it, or give one with --seed", kept.file.string()));
+  return std::unexpected(fmt::format("{} contains no seed: remove it, or give one with --seed", kept.file.string()));
 }
 
 }  // namespace harness::lab

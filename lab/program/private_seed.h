@@ -3,9 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <string>
-#include <tl/expected.hpp>
 
 namespace harness::lab {
 
@@ -16,6 +16,6 @@ struct PrivateSeed {
   std::filesystem::path file;
 };
 // Reads this user's seed, and creates it the first time.
-tl::expected<PrivateSeed, std::string> private_seed();
+std::expected<PrivateSeed, std::string> private_seed();
 
 }  // namespace harness::lab

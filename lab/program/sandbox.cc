@@ -19,6 +19,7 @@
 #include <cstdlib>
 #include <fstream>
 
+#include "harness/base/command.h"
 #include "harness/base/confinement.h"
 #include "harness/base/paths.h"
 #include "harness/base/privileges.h"
@@ -143,20 +144,24 @@ std::vector<fs::path> folders_of_programs() {
   const char* variable = std::getenv("HOME");
   std::error_code missing;
   const fs::path home = fs::canonical(variable == nullptr ? "/" : variable, missing);
+  const auto add_installation_of = [&](const fs::path& folder) {
+    const fs::path above = folder.parent_path(), name = folder.filename();
+    if (name != "bin" && name != "shims" && name != "lib" && name != "lib64") return;
+    if (is_within(home, above) || above == home / ".local") {
+      folders.insert(folders.end(), {folder, above / "lib"});
+    } else if (!std::ranges::contains(folders, above)) {
+      folders.push_back(above);
+    }
+  };
   for (const char* name : {"python3", "node", "go", "c++", "g++", "clang++", "cc", "java", "ruby", "rustc"}) {
     const fs::path program = find_program(name);
     if (program.empty()) continue;
-    for (const fs::path& bin :
-         {fs::canonical(program.parent_path(), missing), fs::canonical(program, missing).parent_path()}) {
-      const fs::path above = bin.parent_path();
-      if (bin.filename() != "bin" && bin.filename() != "shims") continue;
-      if (is_within(home, above) || above == home / ".local") {
-        folders.insert(folders.end(), {bin, above / "lib"});
-      } else if (std::ranges::count(folders, above) == 0) {
-        folders.push_back(above);
-      }
-    }
+    add_installation_of(fs::canonical(program.parent_path(), missing));
+    add_installation_of(fs::canonical(program, missing).parent_path());
   }
+  // g++ is often a wrapper around a compiler elsewhere, whose library every program in C++ needs.
+  if (const auto library = run_command({.argv = {"g++", "-print-file-name=libstdc++.so.6"}, .search_path = true}))
+    add_installation_of(fs::canonical(library->substr(0, library->find('\n')), missing).parent_path());
   return folders;
 }
 
@@ -185,9 +190,9 @@ bool can_use_namespaces(const fs::path& any_folder) {
   return end.code == 0 && end.signal == 0;
 }
 
-tl::expected<Sandbox, std::string> enter_sandbox(const fs::path& original, const fs::path& room,
-                                                 const std::vector<fs::path>& hidden, const Limits& limits,
-                                                 bool namespaces) {
+std::expected<Sandbox, std::string> enter_sandbox(const fs::path& original, const fs::path& room,
+                                                  const std::vector<fs::path>& hidden, const Limits& limits,
+                                                  bool namespaces) {
   const bool root = ::geteuid() == 0;
   const std::vector<fs::path> readable = folders_of_programs();
   const uid_t user = root ? unused_user() : ::getuid();
@@ -199,22 +204,22 @@ tl::expected<Sandbox, std::string> enter_sandbox(const fs::path& original, const
   (void)write_proc("/proc/self/oom_score_adj", "1000");  // the OOM killer picks this process before the grader
 
   if (namespaces) {
-    if (auto done = arrange_files(room, limits); !done) return tl::unexpected(done.error());
+    if (auto done = arrange_files(room, limits); !done) return std::unexpected(done.error());
   }
   Sandbox sandbox = copy_of(original, room, limits);
   if (namespaces) {
-    if (auto done = hide(hidden, room); !done) return tl::unexpected(done.error());
+    if (auto done = hide(hidden, room); !done) return std::unexpected(done.error());
   }
   if (root) {
     if (auto done = become(user, room); !done) {
-      return tl::unexpected(
+      return std::unexpected(
           fmt::format("as root, the lab runs solutions as another user, which is not permitted here ({}); run the lab "
                       "as an ordinary user{}",
                       done.error(), container_remedy("--user 1000")));
     }
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // set again, because setuid() clears it
   }
-  if (auto done = drop_capabilities(); !done) return tl::unexpected(done.error());
+  if (auto done = drop_capabilities(); !done) return std::unexpected(done.error());
   limit(RLIMIT_DATA, limits.memory);  // not RLIMIT_AS: Node.js and Go reserve much more than they use
   limit(RLIMIT_NPROC, limits.processes);
   limit(RLIMIT_FSIZE, limits.disk);
@@ -227,7 +232,7 @@ tl::expected<Sandbox, std::string> enter_sandbox(const fs::path& original, const
   replace_environment(room);
   std::error_code error;
   fs::current_path(sandbox.copy, error);
-  if (error) return tl::unexpected(fmt::format("{}: {}", sandbox.copy.string(), error.message()));
+  if (error) return std::unexpected(fmt::format("{}: {}", sandbox.copy.string(), error.message()));
   return sandbox;
 }
 

@@ -8,9 +8,9 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 namespace harness::lab {
@@ -36,9 +36,9 @@ bool can_use_namespaces(const std::filesystem::path& any_folder);
 // this machine allows no sandbox.
 //
 // The calling process must have one thread. It must also be a Subprocess, so that its owner kills its descendants.
-tl::expected<Sandbox, std::string> enter_sandbox(const std::filesystem::path& original,
-                                                 const std::filesystem::path& room,
-                                                 const std::vector<std::filesystem::path>& hidden, const Limits& limits,
-                                                 bool namespaces);
+std::expected<Sandbox, std::string> enter_sandbox(const std::filesystem::path& original,
+                                                  const std::filesystem::path& room,
+                                                  const std::vector<std::filesystem::path>& hidden,
+                                                  const Limits& limits, bool namespaces);
 
 }  // namespace harness::lab

@@ -18,13 +18,13 @@ namespace {
 
 // Converts the settings in the header of a student's schedule to flags, and drops the setting `bug`. Returns an error
 // for a setting that would run another program or have effects outside the run.
-tl::expected<std::string, std::string> settings_in(const std::string& header) {
+std::expected<std::string, std::string> settings_in(const std::string& header) {
   std::vector<std::string> settings;
   for (const std::string& word : words_of(header)) {
     const std::string name = word.substr(0, word.find('='));
     if (name == "bug" || word == "target=dynamo") continue;
     for (const char* foreign : {"target", "bin", "mend", "upgrade-from", "trace", "dashboard", "keep-running"}) {
-      if (name == foreign) return tl::unexpected(word);
+      if (name == foreign) return std::unexpected(word);
     }
     settings.push_back(word);
   }

@@ -62,14 +62,14 @@ std::string join_present(const std::vector<std::optional<std::string>>& lines) {
 
 }  // namespace
 
-tl::expected<std::string, std::string> stage_of(const std::string& source, int solved) {
+std::expected<std::string, std::string> stage_of(const std::string& source, int solved) {
   struct Block {
     int exercise;
     size_t line;
   };
   std::vector<Block> open;
   std::vector<std::optional<std::string>> lines;
-  const auto bad = [](size_t line, const char* why) { return tl::unexpected(fmt::format("line {}: {}", line, why)); };
+  const auto bad = [](size_t line, const char* why) { return std::unexpected(fmt::format("line {}: {}", line, why)); };
   std::istringstream in(source);
   for (std::string text; std::getline(in, text);) {
     lines.emplace_back();

@@ -5,13 +5,13 @@
 //   # [before 16] CODE    this line exists until exercise 16 is solved; CODE may end in a marker of the first kind
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 
 namespace harness::lab {
 
 // The text without markers, with the exercises up to and including `solved` solved. Where two runs of empty lines
 // meet, the longer one remains. The error names the line of a malformed or unmatched marker.
-tl::expected<std::string, std::string> stage_of(const std::string& source, int solved);
+std::expected<std::string, std::string> stage_of(const std::string& source, int solved);
 
 }  // namespace harness::lab

@@ -76,8 +76,8 @@ std::vector<Starter> starters_of(const Exercise& exercise) {
   return starters;
 }
 
-tl::expected<Work, std::string> open_submission(const fs::path& folder, int exercise,
-                                                const std::vector<Starter>& starters) {
+std::expected<Work, std::string> open_submission(const fs::path& folder, int exercise,
+                                                 const std::vector<Starter>& starters) {
   std::string why;  // the first problem found; reported only if no work is found
   std::vector<fs::path> descriptions = descriptions_in(folder);
   if (descriptions.empty()) {
@@ -103,7 +103,7 @@ tl::expected<Work, std::string> open_submission(const fs::path& folder, int exer
   if (!works.empty())
     why = fmt::format("the submission contains several solutions ({}); submit only one", fmt::join(places, ", "));
   if (why.empty()) why = fmt::format("the submission contains no {}; submit the whole work folder", Work::kFile);
-  return tl::unexpected(why);
+  return std::unexpected(why);
 }
 
 }  // namespace harness::lab

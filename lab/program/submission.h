@@ -2,9 +2,9 @@
 // archive of one of these.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "lab/program/work.h"
 
@@ -20,7 +20,7 @@ std::vector<Starter> starters_of(const Exercise& exercise);
 // Finds the student's work on an exercise in `folder`. If the folder has no lab.toml, its archives are unpacked first.
 // Call this only on a copy in a sandbox, because nothing in a submission can be trusted. The error tells the student
 // what to change.
-tl::expected<Work, std::string> open_submission(const std::filesystem::path& folder, int exercise,
-                                                const std::vector<Starter>& starters);
+std::expected<Work, std::string> open_submission(const std::filesystem::path& folder, int exercise,
+                                                 const std::vector<Starter>& starters);
 
 }  // namespace harness::lab

@@ -49,10 +49,10 @@ std::string make_variant(const Exercise& exercise, const toml::table& variant, B
 
 }  // namespace
 
-tl::expected<Bundle, std::string> read_variant(const Exercise& exercise, const std::string& name) {
+std::expected<Bundle, std::string> read_variant(const Exercise& exercise, const std::string& name) {
   const std::filesystem::path file = exercise.folder / "solutions/variants.toml";
   if (std::error_code ignored; !std::filesystem::exists(file, ignored))
-    return tl::unexpected(fmt::format("--variant: this lab has no variants of exercise {}", exercise.number));
+    return std::unexpected(fmt::format("--variant: this lab has no variants of exercise {}", exercise.number));
   Bundle files;
   const auto find_and_make = [&](const toml::table& table) {
     Fields fields(table, "");
@@ -65,7 +65,7 @@ tl::expected<Bundle, std::string> read_variant(const Exercise& exercise, const s
     }
     return fmt::format("there is no variant {}; the variants are {}", name, fmt::join(names, ", "));
   };
-  return read_toml(file, find_and_make).map([&files] { return std::move(files); });
+  return read_toml(file, find_and_make).transform([&files] { return std::move(files); });
 }
 
 }  // namespace harness::lab

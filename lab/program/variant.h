@@ -2,8 +2,8 @@
 // reference solution.
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "lab/program/bundle.h"
 #include "lab/program/exercise.h"
@@ -11,6 +11,6 @@
 namespace harness::lab {
 
 // The files of the variant, with its lab.toml. The old text of each change must occur exactly once in them.
-tl::expected<Bundle, std::string> read_variant(const Exercise& exercise, const std::string& name);
+std::expected<Bundle, std::string> read_variant(const Exercise& exercise, const std::string& name);
 
 }  // namespace harness::lab

@@ -30,8 +30,8 @@ std::string read(const toml::table& table, Work& work) {
   return fields.error();
 }
 
-tl::unexpected<std::string> failed(const fs::path& path, const std::error_code& error) {
-  return tl::unexpected(fmt::format("{}: {}", path.string(), error.message()));
+std::unexpected<std::string> failed(const fs::path& path, const std::error_code& error) {
+  return std::unexpected(fmt::format("{}: {}", path.string(), error.message()));
 }
 
 // The text of prediction.txt: the question as comment lines, and room for an answer.
@@ -43,29 +43,29 @@ std::string question(const std::string& predict) {
 
 }  // namespace
 
-tl::expected<Work, std::string> read_work(const fs::path& folder) {
+std::expected<Work, std::string> read_work(const fs::path& folder) {
   Work work;
   std::error_code ignored;
   work.folder = fs::canonical(folder, ignored);
   if (!fs::exists(folder / Work::kFile, ignored)) {
-    return tl::unexpected(fmt::format("{} contains no {}; harness lab start creates a folder that has one",
-                                      folder.string(), Work::kFile));
+    return std::unexpected(fmt::format("{} contains no {}; harness lab start creates a folder that has one",
+                                       folder.string(), Work::kFile));
   }
   const auto done = read_toml(folder / Work::kFile, [&work](const toml::table& table) { return read(table, work); });
-  if (!done) return tl::unexpected(done.error());
+  if (!done) return std::unexpected(done.error());
   return work;
 }
 
-tl::expected<fs::path, std::string> start_work(const Exercise& exercise, Bundle code, const std::string& student,
-                                               const fs::path& folder) {
+std::expected<fs::path, std::string> start_work(const Exercise& exercise, Bundle code, const std::string& student,
+                                                const fs::path& folder) {
   fs::path to = (folder / exercise.name()).lexically_normal();
   std::error_code error;
   if (fs::exists(to, error)) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("{} already exists: continue there, or choose another folder with --to", to.string()));
   }
   Bundle files = std::move(code);
-  if (auto added = add_instructions(files, exercise); !added) return tl::unexpected(added.error());
+  if (auto added = add_instructions(files, exercise); !added) return std::unexpected(added.error());
   std::string& work = files[Work::kFile];
   work += fmt::format("lab = {}\nstudent = {}\n", checkers::to_json(exercise.folder.parent_path().string()),
                       checkers::to_json(student));
@@ -75,7 +75,7 @@ tl::expected<fs::path, std::string> start_work(const Exercise& exercise, Bundle 
   if (fs::create_directories(to, error); error) return failed(to, error);
   if (const auto written = write_folder(files, to); !written) {
     fs::remove_all(to, error);
-    return tl::unexpected(written.error());
+    return std::unexpected(written.error());
   }
   return to;
 }

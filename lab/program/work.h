@@ -1,9 +1,9 @@
 // A student's work folder. It holds the student's program, and a file lab.toml that says how to build and run it.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "lab/program/code.h"
 #include "lab/program/exercise.h"
@@ -23,13 +23,13 @@ struct Work {
 };
 
 // The error says that lab.toml is missing, or which of its lines is wrong.
-tl::expected<Work, std::string> read_work(const std::filesystem::path& folder);
+std::expected<Work, std::string> read_work(const std::filesystem::path& folder);
 
 // Creates the work folder `folder`/NN-name with the code, the instructions and prediction.txt. Returns an error
 // if that folder exists.
-tl::expected<std::filesystem::path, std::string> start_work(const Exercise& exercise, Bundle code,
-                                                            const std::string& student,
-                                                            const std::filesystem::path& folder);
+std::expected<std::filesystem::path, std::string> start_work(const Exercise& exercise, Bundle code,
+                                                             const std::string& student,
+                                                             const std::filesystem::path& folder);
 
 // The lines of a file that are neither empty nor comments, joined into one; "" if it has none, or is missing.
 std::string read_answer(const std::filesystem::path& file);

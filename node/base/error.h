@@ -2,8 +2,8 @@
 // have taken effect.
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 
 namespace node {
 
@@ -21,7 +21,7 @@ struct Error {
 };
 
 template <typename T>
-using Result = tl::expected<T, Error>;
+using Result = std::expected<T, Error>;
 
 // The error as a RESP error line, without the leading '-'.
 std::string to_line(const Error& error);

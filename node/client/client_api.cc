@@ -133,15 +133,15 @@ Result<void> ClientApi::may_be_queued(const Words& words) const {
   const std::string name = to_upper(words[0]);
   if (is_data_command(name)) {
     const Result<Command> command = parse_command(words, replica_.options());
-    return command ? Result<void>() : tl::unexpected(command.error());
+    return command ? Result<void>() : std::unexpected(command.error());
   }
   const Result<std::string_view> command = own_command(words);
-  if (!command) return tl::unexpected(command.error());
+  if (!command) return std::unexpected(command.error());
   // These commands are not allowed in a transaction: ADMIN may reply later, and HELLO and CLIENT REPLY change the form
   // of all replies.
   const bool alone = name == "ADMIN" || name == "HELLO" || (name == "CLIENT" && to_upper(words[1]) == "REPLY");
   if (!alone) return {};
-  return tl::unexpected(Error{Error::Kind::kBadRequest, name + " is not allowed inside a transaction"});
+  return std::unexpected(Error{Error::Kind::kBadRequest, name + " is not allowed inside a transaction"});
 }
 
 // Executes a command that is not a data command.

@@ -204,7 +204,7 @@ std::string command_command(const Words& words) {
 Result<std::string_view> own_command(const Words& words) {
   const std::string name = to_upper(words[0]);
   const OwnCommand* own = find_own(name);
-  const auto bad = [](std::string text) { return tl::unexpected(Error{Error::Kind::kBadRequest, std::move(text)}); };
+  const auto bad = [](std::string text) { return std::unexpected(Error{Error::Kind::kBadRequest, std::move(text)}); };
   if (own == nullptr) return bad("unknown command '" + words[0].substr(0, 32) + "'" + suggestion(name));
   if (words.size() - 1 < own->least || words.size() - 1 > own->most) {
     return bad("wrong number of arguments for '" + name + "': " + own->usage);

@@ -18,11 +18,11 @@ constexpr const char* kClientNames = "Client names";
 // Names appear as words in the lines of CLIENT LIST, so they must not contain spaces or line breaks.
 Result<void> good_word(const std::string& what, const std::string& text) {
   if (text.size() > kMaxNameBytes) {
-    return tl::unexpected(Error{Error::Kind::kTooBig, "name of " + std::to_string(text.size()) + " bytes exceeds " +
-                                                          std::to_string(kMaxNameBytes)});
+    return std::unexpected(Error{Error::Kind::kTooBig, "name of " + std::to_string(text.size()) + " bytes exceeds " +
+                                                           std::to_string(kMaxNameBytes)});
   }
   if (std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c <= '~'; })) return {};
-  return tl::unexpected(
+  return std::unexpected(
       Error{Error::Kind::kBadRequest, what + " cannot contain spaces, newlines or special characters."});
 }
 

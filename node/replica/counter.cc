@@ -60,8 +60,8 @@ std::string counter_text(const Record& record) {
 Result<std::string> answer_counter(const Record& merged) {
   const Sum sum = sum_of(merged);
   if (!fits(sum)) {
-    return tl::unexpected(Error{Error::Kind::kBadRequest, "the counter is " + counter_text(merged) +
-                                                              ", more than 64 bits can say; GET shows it as text"});
+    return std::unexpected(Error{Error::Kind::kBadRequest, "the counter is " + counter_text(merged) +
+                                                               ", more than 64 bits can say; GET shows it as text"});
   }
   std::string reply;
   resp::integer(reply, static_cast<int64_t>(sum));
@@ -73,20 +73,20 @@ Result<Applied> apply_counter(const Command& command, const Record& local, const
   if (command.identified()) {
     tally = {command.session, command.seq, command.plus, command.minus};
     if (tally.plus > kMaxTotal || tally.minus > kMaxTotal) {
-      return tl::unexpected(Error{Error::Kind::kBadRequest, "the counter's totals would exceed 2^62"});
+      return std::unexpected(Error{Error::Kind::kBadRequest, "the counter's totals would exceed 2^62"});
     }
   } else {
     tally = by.tally;
     tally.actor = by.actor;
     ++tally.n;
-    if (!add(tally, command.amount)) return tl::unexpected(overflow("this node alone has added more than 64 bits"));
+    if (!add(tally, command.amount)) return std::unexpected(overflow("this node alone has added more than 64 bits"));
   }
   Applied applied;
   applied.delta.put(tally);
   Record after = local;
   after.merge(applied.delta);
   Result<std::string> reply = answer_counter(after);
-  if (!reply) return tl::unexpected(overflow("the counter is " + counter_text(local)));
+  if (!reply) return std::unexpected(overflow("the counter is " + counter_text(local)));
   applied.reply = std::move(*reply);
   return applied;
 }

@@ -52,9 +52,9 @@ void mark_as_restored(Linear& linear) {
 Result<Applied> apply_linear(const Command& command, const Record& local, const Record& seen, const Coordinating& by) {
   const Claim* claim = command.identified() ? claim_of(command.session, local.linear, seen.linear) : nullptr;
   if (claim != nullptr && claim->seq > command.seq) {
-    return tl::unexpected(Error{Error::Kind::kBadRequest, "session " + command.session.to_string() +
-                                                              " has come to seq " + std::to_string(claim->seq) +
-                                                              " on this key, and does not go back"});
+    return std::unexpected(Error{Error::Kind::kBadRequest, "session " + command.session.to_string() +
+                                                               " has come to seq " + std::to_string(claim->seq) +
+                                                               " on this key, and does not go back"});
   }
   Applied applied;
   Linear& next = applied.delta.linear;

@@ -74,9 +74,9 @@ Result<void> check_type(const Command& command, const Record& record) {
     // counter's totals only grow (counter.cc).
     if (!linear && (counter ? command.kind == Command::Kind::kGet : command.kind == Command::Kind::kDel)) return {};
     if (counter && !linear && command.kind == Command::Kind::kDel) {
-      return tl::unexpected(Error{Error::Kind::kWrongType, "a counter cannot be deleted; DECRBY what GET shows"});
+      return std::unexpected(Error{Error::Kind::kWrongType, "a counter cannot be deleted; DECRBY what GET shows"});
     }
-    return tl::unexpected(
+    return std::unexpected(
         Error{Error::Kind::kWrongType, std::string("the key holds ") + name_of(type) + ", not " + name_of(wanted)});
   }
   return {};
@@ -128,13 +128,13 @@ Result<void> check_limits(const Command& command, const Record& local, Applied& 
   const size_t siblings = siblings_of(after);
   if (command.identified() && !command.removes_item() &&
       sessions_of(after) > std::max(Options::kMaxSessions, sessions_of(local))) {
-    return tl::unexpected(Error{Error::Kind::kTooBig, "the key remembers " + std::to_string(Options::kMaxSessions) +
-                                                          " sessions, and takes no more: reuse one, or leave ID out"});
+    return std::unexpected(Error{Error::Kind::kTooBig, "the key remembers " + std::to_string(Options::kMaxSessions) +
+                                                           " sessions, and takes no more: reuse one, or leave ID out"});
   }
   const auto too_many = [](size_t amount, const char* unit, size_t limit) {
-    return tl::unexpected(Error{Error::Kind::kTooBig, "the key would have " + std::to_string(amount) + unit +
-                                                          ", more than " + std::to_string(limit) +
-                                                          ": VGET them and VPUT one value with the CTX it gives"});
+    return std::unexpected(Error{Error::Kind::kTooBig, "the key would have " + std::to_string(amount) + unit +
+                                                           ", more than " + std::to_string(limit) +
+                                                           ": VGET them and VPUT one value with the CTX it gives"});
   };
   if (siblings > Options::kMaxSiblings && siblings > siblings_of(local))
     return too_many(siblings, " siblings", Options::kMaxSiblings);
@@ -143,10 +143,10 @@ Result<void> check_limits(const Command& command, const Record& local, Applied& 
   applied.many_siblings = siblings >= Options::kManySiblings && siblings_of(applied.delta) > 0;
   const size_t bytes = bytes_of(after);
   if (bytes > Options::kMaxValueBytes && bytes > bytes_of(local)) {
-    return tl::unexpected(Error{Error::Kind::kTooBig, std::string("the ") + (name_of(type_of(command)) + 2) +
-                                                          " would take " + std::to_string(bytes) +
-                                                          " bytes, more than " +
-                                                          std::to_string(Options::kMaxValueBytes)});
+    return std::unexpected(Error{Error::Kind::kTooBig, std::string("the ") + (name_of(type_of(command)) + 2) +
+                                                           " would take " + std::to_string(bytes) +
+                                                           " bytes, more than " +
+                                                           std::to_string(Options::kMaxValueBytes)});
   }
   return {};
 }
@@ -163,7 +163,7 @@ Result<Applied> apply(const Command& command, const Record& local, const Record&
     case Type::kLinear:
       return apply_linear(command, local, seen, by);
   }
-  return tl::unexpected(Error{});
+  return std::unexpected(Error{});
 }
 
 // Executes RESTORE by merging the snapshot's record into the key. Writes and deletions made after the snapshot stay in
@@ -174,7 +174,7 @@ Result<Applied> restore(const Command& command, const Record& local) {
   mark_as_restored(applied.delta.linear);
   const Types held = types_in(local), remembered = types_in(applied.delta);
   if (held != Types{} && remembered != Types{} && held != remembered) {
-    return tl::unexpected(Error{Error::Kind::kWrongType, "the key holds another kind than it did in the snapshot"});
+    return std::unexpected(Error{Error::Kind::kWrongType, "the key holds another kind than it did in the snapshot"});
   }
   resp::status(applied.reply, "OK");
   return applied;
@@ -186,11 +186,11 @@ Result<Applied> apply_write(const Command& command, const Record& local, const R
   if (command.kind == Command::Kind::kRestore) return restore(command, local);
   Result<void> fits = check_type(command, local);
   if (fits && command.reads_first()) fits = check_type(command, seen);
-  if (!fits) return tl::unexpected(fits.error());
+  if (!fits) return std::unexpected(fits.error());
   Result<Applied> applied = apply(command, local, seen, by);
   if (!applied) return applied;
   fits = check_limits(command, local, *applied);
-  if (!fits) return tl::unexpected(fits.error());
+  if (!fits) return std::unexpected(fits.error());
   return applied;
 }
 
@@ -213,7 +213,7 @@ Record decode_for(const Command& command, std::string_view bytes, Merge merge) {
 
 Result<std::string> answer_read(const Command& command, const Record& merged, Merge merge) {
   Result<void> fits = check_type(command, merged);
-  if (!fits) return tl::unexpected(fits.error());
+  if (!fits) return std::unexpected(fits.error());
   switch (type_of(command)) {
     case Type::kPlain:
       return answer_plain(command, merged);
@@ -225,7 +225,7 @@ Result<std::string> answer_read(const Command& command, const Record& merged, Me
     case Type::kLinear:
       return answer_linear(merged);
   }
-  return tl::unexpected(Error{});
+  return std::unexpected(Error{});
 }
 
 }  // namespace node

@@ -9,15 +9,15 @@
 
 namespace node {
 
-tl::expected<Address, std::string> Address::parse(std::string_view text) {
+std::expected<Address, std::string> Address::parse(std::string_view text) {
   const std::string shown = "'" + std::string(text) + "'";
   const size_t colon = text.rfind(':');
-  if (colon == std::string_view::npos) return tl::unexpected(shown + " is not ip:port");
+  if (colon == std::string_view::npos) return std::unexpected(shown + " is not ip:port");
   const std::string_view digits = text.substr(colon + 1);
   int port = -1;
   const auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), port);
   if (parsed.ec != std::errc() || parsed.ptr != digits.data() + digits.size() || port < 0 || port > 65535) {
-    return tl::unexpected(shown + " does not end in a port from 0 to 65535");
+    return std::unexpected(shown + " does not end in a port from 0 to 65535");
   }
   std::string ip(text.substr(0, colon));
   const bool bracketed = ip.size() > 2 && ip.front() == '[' && ip.back() == ']';
@@ -33,23 +33,23 @@ tl::expected<Address, std::string> Address::parse(std::string_view text) {
     v6->sin6_family = AF_INET6;
     address.length_ = sizeof *v6;
   } else {
-    return tl::unexpected(shown + " does not begin with a numeric IP address (IPv6 in brackets)");
+    return std::unexpected(shown + " does not begin with a numeric IP address (IPv6 in brackets)");
   }
   return address.with_port(port);
 }
 
-tl::expected<Address, std::string> Address::of_socket(int fd) { return ask(fd, getsockname); }
+std::expected<Address, std::string> Address::of_socket(int fd) { return ask(fd, getsockname); }
 
-tl::expected<Address, std::string> Address::of_other_end(int fd) { return ask(fd, getpeername); }
+std::expected<Address, std::string> Address::of_other_end(int fd) { return ask(fd, getpeername); }
 
-tl::expected<Address, std::string> Address::ask(int fd, int (*question)(int, sockaddr*, socklen_t*)) {
+std::expected<Address, std::string> Address::ask(int fd, int (*question)(int, sockaddr*, socklen_t*)) {
   Address address;
   address.length_ = sizeof address.storage_;
   if (question(fd, reinterpret_cast<sockaddr*>(&address.storage_), &address.length_) != 0) {
-    return tl::unexpected(std::string(strerror(errno)));
+    return std::unexpected(std::string(strerror(errno)));
   }
   if (address.family() != AF_INET && address.family() != AF_INET6) {
-    return tl::unexpected(std::string("not an internet socket"));
+    return std::unexpected(std::string("not an internet socket"));
   }
   return address;
 }

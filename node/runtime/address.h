@@ -4,20 +4,20 @@
 
 #include <sys/socket.h>
 
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 namespace node {
 
 class Address {
  public:
   // Parses "10.0.0.1:7000" or "[::1]:7000". The error says what is wrong with `text`.
-  static tl::expected<Address, std::string> parse(std::string_view text);
+  static std::expected<Address, std::string> parse(std::string_view text);
   // The local address of a bound socket, with the actual port if it was bound to port 0.
-  static tl::expected<Address, std::string> of_socket(int fd);
+  static std::expected<Address, std::string> of_socket(int fd);
   // The remote address of a connected socket.
-  static tl::expected<Address, std::string> of_other_end(int fd);
+  static std::expected<Address, std::string> of_other_end(int fd);
 
   const sockaddr* get() const { return reinterpret_cast<const sockaddr*>(&storage_); }
   socklen_t length() const { return length_; }
@@ -29,7 +29,7 @@ class Address {
   std::string ip() const;
 
  private:
-  static tl::expected<Address, std::string> ask(int fd, int (*question)(int, sockaddr*, socklen_t*));
+  static std::expected<Address, std::string> ask(int fd, int (*question)(int, sockaddr*, socklen_t*));
 
   sockaddr_storage storage_{};
   socklen_t length_ = 0;

@@ -36,13 +36,13 @@ Instant true_time() {
 
 }  // namespace
 
-tl::expected<ChangeLogFile, std::string> ChangeLogFile::open(const std::filesystem::path& path, size_t most) {
+std::expected<ChangeLogFile, std::string> ChangeLogFile::open(const std::filesystem::path& path, size_t most) {
   const int fd = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
   struct stat facts = {};
   if (fd < 0 || fstat(fd, &facts) != 0) {
     const std::string why = std::generic_category().message(errno);
     if (fd >= 0) close(fd);
-    return tl::unexpected(fmt::format("--change-log {}: {}", path.string(), why));
+    return std::unexpected(fmt::format("--change-log {}: {}", path.string(), why));
   }
   ChangeLogFile file(fd, most);
   // Find the end of the last entry. The file's size does not show it, because a killed process leaves zero padding at
@@ -50,12 +50,13 @@ tl::expected<ChangeLogFile, std::string> ChangeLogFile::open(const std::filesyst
   const auto size = static_cast<size_t>(facts.st_size);
   if (size > 0) {
     void* all = mmap(nullptr, size, PROT_READ, MAP_SHARED, fd, 0);
-    if (all == MAP_FAILED) return tl::unexpected(fmt::format("--change-log {}: it cannot be mapped", path.string()));
+    if (all == MAP_FAILED) return std::unexpected(fmt::format("--change-log {}: it cannot be mapped", path.string()));
     const std::string_view bytes(static_cast<const char*>(all), size);
     for (Reader r(bytes); !r.string().empty();) file.end_ = size - r.left();
     munmap(all, size);
   }
-  if (!file.map(file.end_)) return tl::unexpected(fmt::format("--change-log {}: there is no room", path.string()));
+  if (!file.map(file.end_))
+    return std::unexpected(fmt::format("--change-log {}: there is no room", path.string()));
   return file;
 }
 

@@ -2,10 +2,10 @@
 // and survives a kill of the process.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 #include "node/runtime/runtime.h"
 
@@ -16,7 +16,7 @@ class ChangeLogFile {
   static constexpr size_t kMostBytes = size_t{1} << 30;
 
   // Opens the file for appending. The error names the file and the reason.
-  static tl::expected<ChangeLogFile, std::string> open(const std::filesystem::path& path, size_t most = kMostBytes);
+  static std::expected<ChangeLogFile, std::string> open(const std::filesystem::path& path, size_t most = kMostBytes);
   ~ChangeLogFile();
   ChangeLogFile(ChangeLogFile&& other) noexcept;
   ChangeLogFile& operator=(ChangeLogFile&&) = delete;

@@ -30,7 +30,7 @@ class Checksums : public Storage {
  public:
   Checksums(std::unique_ptr<Storage> beneath, RuntimeHooks hooks) : beneath_(std::move(beneath)), hooks_(hooks) {}
 
-  tl::expected<void, std::string> read(const Take& take) override {
+  std::expected<void, std::string> read(const Take& take) override {
     std::vector<StoredItem> state;  // held back, because the mark may be any of them
     bool has_mark = false;
     std::vector<Persist> migrated;
@@ -65,7 +65,7 @@ class Checksums : public Storage {
     return has_mark ? done : migrate(std::move(migrated));
   }
 
-  tl::expected<void, std::string> commit(const std::vector<Persist>& batch) override {
+  std::expected<void, std::string> commit(const std::vector<Persist>& batch) override {
     std::vector<Persist> stored;
     stored.reserve(batch.size());
     for (const Persist& item : batch) {
@@ -79,7 +79,7 @@ class Checksums : public Storage {
   std::string describe() const override { return beneath_->describe(); }
 
  private:
-  tl::expected<void, std::string> migrate(std::vector<Persist> items) {
+  std::expected<void, std::string> migrate(std::vector<Persist> items) {
     std::vector<Persist> batch;
     size_t bytes = 0;
     for (Persist& item : items) {

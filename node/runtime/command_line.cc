@@ -33,7 +33,7 @@ constexpr const char* kEnd =
     "Commands and errors: node/commands.md";
 constexpr const char* kEmptyValue = "the value is empty; give one, or leave the setting out";
 
-using Wrong = tl::unexpected<std::string>;
+using Wrong = std::unexpected<std::string>;
 
 constexpr size_t kHelpColumn = 26;
 
@@ -134,7 +134,7 @@ void declare_all(CLI::App& app, Options& options) {
 
 bool given(const CLI::App& app, const char* flag) { return app.count(flag) > 0; }
 
-tl::expected<void, std::string> take_addresses(const CLI::App& app, CommandLine& line) {
+std::expected<void, std::string> take_addresses(const CLI::App& app, CommandLine& line) {
   Options& options = line.options;
   const auto listen = Address::parse(options.process.listen);
   if (!listen) return Wrong(fmt::format("--listen: {}", listen.error()));
@@ -162,7 +162,7 @@ tl::expected<void, std::string> take_addresses(const CLI::App& app, CommandLine&
   return {};
 }
 
-tl::expected<void, std::string> take_storage(CommandLine& line) {
+std::expected<void, std::string> take_storage(CommandLine& line) {
   Process& process = line.options.process;
   if (process.storage == "lmdb") {
     line.storage = StorageKind::kLmdb;
@@ -199,7 +199,7 @@ std::string variable_of(const Setting& setting) {
   return name;
 }
 
-tl::expected<void, std::string> take_environment(CLI::App& app, const Environment& environment) {
+std::expected<void, std::string> take_environment(CLI::App& app, const Environment& environment) {
   for (const Setting& setting : all_settings()) {
     if (setting.help.empty()) continue;
     const std::string variable = variable_of(setting);
@@ -224,8 +224,8 @@ std::string one_line(std::string text) {
 
 }  // namespace
 
-tl::expected<std::variant<CommandLine, HelpAsked>, std::string> parse_command_line(int argc, const char* const* argv,
-                                                                                   const Environment& environment) {
+std::expected<std::variant<CommandLine, HelpAsked>, std::string> parse_command_line(int argc, const char* const* argv,
+                                                                                    const Environment& environment) {
   // Reject a flag with an empty value, such as "--data=": the parser would take the next flag as its value.
   for (int i = 1; i < argc; ++i) {
     const std::string_view word = argv[i];

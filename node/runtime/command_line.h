@@ -1,9 +1,9 @@
 // dynamo-node's command line.
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <string>
-#include <tl/expected.hpp>
 #include <variant>
 #include <vector>
 
@@ -38,8 +38,8 @@ using Environment = std::function<const char*(const char* name)>;
 
 // Parses `argv`. Settings that `argv` lacks are taken from the environment, and then from the --config file. The error
 // is one line that names the argument and the problem.
-tl::expected<std::variant<CommandLine, HelpAsked>, std::string> parse_command_line(int argc, const char* const* argv,
-                                                                                   const Environment& environment = {});
+std::expected<std::variant<CommandLine, HelpAsked>, std::string> parse_command_line(
+    int argc, const char* const* argv, const Environment& environment = {});
 
 // Calls `look` with the definition of all command line options. Used to generate manual pages and shell completion.
 void show_command_line(const std::function<void(const CLI::App&)>& look);

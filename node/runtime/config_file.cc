@@ -25,7 +25,7 @@ struct Entry {
   size_t line = 0;
 };
 using Entries = std::vector<Entry>;
-using Wrong = tl::unexpected<std::string>;
+using Wrong = std::unexpected<std::string>;
 
 Wrong at_line(size_t line, std::string_view what) { return Wrong(fmt::format("line {}: {}", line, what)); }
 
@@ -46,7 +46,7 @@ std::optional<std::string> word_of(const toml::node& value) {
 
 // Collects the settings from all sections, whose names have no meaning. The exception is [peers], where each line is
 // name = "ip:port".
-tl::expected<void, std::string> collect(const toml::table& table, Entries& settings) {
+std::expected<void, std::string> collect(const toml::table& table, Entries& settings) {
   for (const auto& [key, value] : table) {
     const size_t line = value.source().begin.line;
     Entry setting{std::string(key.str()), {}, line};
@@ -78,7 +78,7 @@ tl::expected<void, std::string> collect(const toml::table& table, Entries& setti
   return {};
 }
 
-tl::expected<Entries, std::string> read_settings(const std::string& text) {
+std::expected<Entries, std::string> read_settings(const std::string& text) {
   if (text.find('\0') != std::string::npos) return Wrong("it is no text in UTF-8; is it UTF-16? Save it as UTF-8");
   if (const std::string why = why_toml_is_too_deep(text); !why.empty()) return Wrong(why);
   try {
@@ -91,7 +91,7 @@ tl::expected<Entries, std::string> read_settings(const std::string& text) {
   }
 }
 
-tl::expected<std::string, std::string> read_file(const std::string& path) {
+std::expected<std::string, std::string> read_file(const std::string& path) {
   std::ifstream in(path, std::ios::binary);
   in.peek();  // a directory can be opened, but not read
   if (!in.is_open() || in.bad()) return Wrong(fmt::format("cannot be read: {}", std::strerror(errno)));
@@ -102,7 +102,7 @@ tl::expected<std::string, std::string> read_file(const std::string& path) {
 
 }  // namespace
 
-tl::expected<void, std::string> take_config_file(CLI::App& app, const std::string& path) {
+std::expected<void, std::string> take_config_file(CLI::App& app, const std::string& path) {
   const auto text = read_file(path);
   if (!text) return Wrong(text.error());
   const auto settings = read_settings(*text);

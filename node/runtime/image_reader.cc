@@ -36,11 +36,11 @@ void ImageReader::hand_over(std::vector<StoredItem> items) {
   changed_.notify_all();
 }
 
-tl::expected<ImageReader::Page, std::string> ImageReader::next() {
+std::expected<ImageReader::Page, std::string> ImageReader::next() {
   std::unique_lock lock(mutex_);
   // Wait for a second page or for the end of the data, because the returned page must say whether it is the last.
   changed_.wait(lock, [this] { return pages_.size() > 1 || end_; });
-  if (end_ && !*end_) return tl::unexpected(end_->error());
+  if (end_ && !*end_) return std::unexpected(end_->error());
   Page page;
   if (!pages_.empty()) {
     page.items = std::move(pages_.front());

@@ -4,11 +4,11 @@
 
 #include <condition_variable>
 #include <deque>
+#include <expected>
 #include <mutex>
 #include <optional>
 #include <string>
 #include <thread>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "node/runtime/storage.h"
@@ -25,7 +25,7 @@ class ImageReader {
     bool more = false;
   };
   // Waits for the next page. Fails if storage has failed. Must not be called after the last page.
-  tl::expected<Page, std::string> next();
+  std::expected<Page, std::string> next();
 
  private:
   static constexpr size_t kPageItems = 2'000;
@@ -37,7 +37,7 @@ class ImageReader {
   std::mutex mutex_;
   std::condition_variable changed_;
   std::deque<std::vector<StoredItem>> pages_;
-  std::optional<tl::expected<void, std::string>> end_;  // the result of reading, once it has ended
+  std::optional<std::expected<void, std::string>> end_;  // the result of reading, once it has ended
   bool unwanted_ = false;
   std::thread thread_;
 };

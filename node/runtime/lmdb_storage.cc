@@ -56,7 +56,7 @@ std::string_view bytes_in(const MDB_val& value) { return {static_cast<const char
 uint64_t summand_of(std::string_view value) { return hash64(value.substr(std::max<size_t>(value.size(), 8) - 8)); }
 
 CrashGuard guard_against_damage(const std::string& directory, int exit_code) {
-  return {damaged_storage(directory, "LMDB cannot follow the pages of data.mdb").value(), exit_code};
+  return {damaged_storage(directory, "LMDB cannot follow the pages of data.mdb").error(), exit_code};
 }
 
 // Returns the message for an LMDB error code. LMDB reports a full disk as an I/O error, so this function checks the
@@ -68,12 +68,12 @@ std::string reason(const std::string& directory, int rc) {
   return mdb_strerror(full ? ENOSPC : rc);
 }
 
-tl::unexpected<std::string> trouble(const std::string& what, const std::string& why) {
-  return tl::unexpected(fmt::format("data directory {}: {}", what, why));
+std::unexpected<std::string> trouble(const std::string& what, const std::string& why) {
+  return std::unexpected(fmt::format("data directory {}: {}", what, why));
 }
 
 // Syncs a directory. A file that was just created survives a power loss only once its directory is synced too.
-tl::expected<void, std::string> sync_directory(const std::string& directory) {
+std::expected<void, std::string> sync_directory(const std::string& directory) {
   const Fd fd(open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!fd || fsync(fd.get()) != 0) return trouble(directory, fmt::format("cannot be synced: {}", strerror(errno)));
   return {};
@@ -112,7 +112,7 @@ class LmdbStorage : public Storage {
   }
 
   // Opens the tables. Brings a new directory, or one of an earlier version, into the current format.
-  tl::expected<void, std::string> open() {
+  std::expected<void, std::string> open() {
     if (auto sound = check_own_databases(); !sound) return sound;
     MDB_txn* raw = nullptr;
     if (const int rc = mdb_txn_begin(env_.get(), nullptr, 0, &raw)) return failure("begin a transaction", rc);
@@ -128,10 +128,10 @@ class LmdbStorage : public Storage {
     if (const int rc = mdb_txn_commit(txn.release())) return failure("commit", rc);
     // A killed process may have left writes that are only in the page cache.
     if (const int rc = mdb_env_sync(env_.get(), 1)) return failure("sync", rc);
-    return is_current_ ? tl::expected<void, std::string>() : upgrade();
+    return is_current_ ? std::expected<void, std::string>() : upgrade();
   }
 
-  tl::expected<void, std::string> read(const Take& take) override {
+  std::expected<void, std::string> read(const Take& take) override {
     const CrashGuard guard = guard_against_damage(directory_, kExitAtStart);
     MDB_txn* raw = nullptr;
     if (const int rc = mdb_txn_begin(env_.get(), nullptr, MDB_RDONLY, &raw)) return failure("begin reading", rc);
@@ -145,7 +145,7 @@ class LmdbStorage : public Storage {
     return {};
   }
 
-  tl::expected<void, std::string> commit(const std::vector<Persist>& batch) override {
+  std::expected<void, std::string> commit(const std::vector<Persist>& batch) override {
     const CrashGuard guard = guard_against_damage(directory_, kExitLater);
     MDB_txn* raw = nullptr;
     if (const int rc = mdb_txn_begin(env_.get(), nullptr, 0, &raw)) return failure("begin a transaction", rc);
@@ -168,7 +168,7 @@ class LmdbStorage : public Storage {
   MDB_dbi handle(Table table) const { return tables_[static_cast<size_t>(table)]; }
 
   // The sum does not cover the two databases in which LMDB lists its free pages and its tables.
-  tl::expected<void, std::string> check_own_databases() const {
+  std::expected<void, std::string> check_own_databases() const {
     constexpr MDB_dbi kFreePages = 0, kMain = 1;
     MDB_txn* raw = nullptr;
     if (const int rc = mdb_txn_begin(env_.get(), nullptr, MDB_RDONLY, &raw)) return failure("begin reading", rc);
@@ -179,7 +179,7 @@ class LmdbStorage : public Storage {
   }
 
   // The sum marks the current format. The version alone could not: one flipped bit would make the logs look old.
-  tl::expected<void, std::string> read_format(MDB_txn* txn) {
+  std::expected<void, std::string> read_format(MDB_txn* txn) {
     MDB_val version_name = view(kVersionName), version = view("1"), sum_name = view(kSumName), sum{};
     int rc = mdb_dbi_open(txn, nullptr, 0, &main_);
     if (rc == 0) rc = mdb_get(txn, main_, &version_name, &version);
@@ -209,15 +209,15 @@ class LmdbStorage : public Storage {
 
   // Moves the contents of any old logs into LMDB, replaces their files, and only then stores the new version. Each step
   // may be repeated after a crash.
-  tl::expected<void, std::string> upgrade() {
+  std::expected<void, std::string> upgrade() {
     uint64_t kept = 0;
     auto done = read([&](const StoredItem& item) {
       if (item.table == Table::kState && item.key == WriteAheadLog::kMarkKey) kept = Reader(item.value).fixed64();
     });
     if (!done) return done;
     const std::array<std::string, 2> paths = WriteAheadLog::paths_in(directory_);
-    tl::expected<LogFile::Content, std::string> old = read_old_logs(paths, kept);
-    if (!old) return tl::unexpected(old.error());
+    std::expected<LogFile::Content, std::string> old = read_old_logs(paths, kept);
+    if (!old) return std::unexpected(old.error());
     const Persist mark = WriteAheadLog::mark(old->number);
     old->items.push_back(mark);
     if (old->number > kept) done = commit(old->items);
@@ -230,7 +230,7 @@ class LmdbStorage : public Storage {
     return commit({mark});
   }
 
-  tl::expected<void, std::string> read_table(MDB_txn* txn, Table table, const Take& take, uint64_t& sum) const {
+  std::expected<void, std::string> read_table(MDB_txn* txn, Table table, const Take& take, uint64_t& sum) const {
     MDB_cursor* raw = nullptr;
     if (const int rc = mdb_cursor_open(txn, handle(table), &raw)) return failure("open a cursor", rc);
     const Cursor cursor(raw);
@@ -266,15 +266,15 @@ class LmdbStorage : public Storage {
     return mdb_put(txn, handle(item.table), &key, &value, 0);
   }
 
-  tl::unexpected<std::string> damage(const std::string& what) const {
+  std::unexpected<std::string> damage(const std::string& what) const {
     return damaged_storage(directory_, fmt::format("{} {}", kFile, what));
   }
 
-  tl::unexpected<std::string> failure(const char* doing, int rc) const {
+  std::unexpected<std::string> failure(const char* doing, int rc) const {
     if (rc == MDB_CORRUPTED || rc == MDB_PAGE_NOTFOUND) return damage(fmt::format("is refused: {}", mdb_strerror(rc)));
     std::string text = fmt::format("lmdb in {}: cannot {}: {}", directory_, doing, reason(directory_, rc));
     if (rc == MDB_MAP_FULL) text += fmt::format(" ({} MiB)", map_bytes_ >> 20);
-    return tl::unexpected(std::move(text));
+    return std::unexpected(std::move(text));
   }
 
   std::string directory_;
@@ -288,7 +288,7 @@ class LmdbStorage : public Storage {
 };
 
 // Creates the directory and any missing parents, and syncs them.
-tl::expected<void, std::string> make_directory(const std::filesystem::path& directory) {
+std::expected<void, std::string> make_directory(const std::filesystem::path& directory) {
   std::error_code code;
   if (directory.empty() || std::filesystem::is_directory(directory, code)) return {};
   const std::filesystem::path parent = directory.parent_path();
@@ -298,8 +298,8 @@ tl::expected<void, std::string> make_directory(const std::filesystem::path& dire
   return sync_directory(parent.empty() ? "." : parent.string());
 }
 
-tl::expected<Fd, std::string> lock_directory(const std::string& directory) {
-  if (auto made = make_directory(directory); !made) return tl::unexpected(made.error());
+std::expected<Fd, std::string> lock_directory(const std::string& directory) {
+  if (auto made = make_directory(directory); !made) return std::unexpected(made.error());
   Fd lock(open((directory + "/lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
   if (!lock) return trouble(directory, fmt::format("cannot open its file lock: {}", strerror(errno)));
   if (flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
@@ -314,8 +314,8 @@ struct Opened {
   size_t map_bytes;
 };
 
-tl::expected<Opened, std::string> open_environment(const std::string& directory, const std::string& name,
-                                                   size_t map_bytes) {
+std::expected<Opened, std::string> open_environment(const std::string& directory, const std::string& name,
+                                                    size_t map_bytes) {
   const std::string file = directory + "/" + name;
   while (true) {
     MDB_env* raw = nullptr;
@@ -339,15 +339,15 @@ tl::expected<Opened, std::string> open_environment(const std::string& directory,
 
 // Creates the LMDB file under a temporary name, and renames the file when it is complete. Otherwise a power cut could
 // leave a file whose first pages are half written, which LMDB could never open.
-tl::expected<void, std::string> make_file(const std::string& directory, size_t map_bytes) {
+std::expected<void, std::string> make_file(const std::string& directory, size_t map_bytes) {
   const std::string unfinished = std::string(kFile) + ".new";
   const std::filesystem::path folder(directory);
   std::error_code code;
   if (std::filesystem::exists(folder / kFile, code)) return {};
   std::filesystem::remove(folder / unfinished, code);
   {
-    const tl::expected<Opened, std::string> opened = open_environment(directory, unfinished, map_bytes);
-    if (!opened) return tl::unexpected(opened.error());
+    const std::expected<Opened, std::string> opened = open_environment(directory, unfinished, map_bytes);
+    if (!opened) return std::unexpected(opened.error());
     if (const int rc = mdb_env_sync(opened->env.get(), 1)) return trouble(directory, reason(directory, rc));
   }
   std::filesystem::rename(folder / unfinished, folder / kFile, code);
@@ -357,16 +357,16 @@ tl::expected<void, std::string> make_file(const std::string& directory, size_t m
 
 }  // namespace
 
-tl::expected<std::unique_ptr<Storage>, std::string> open_lmdb_storage(const LmdbOptions& options) {
+std::expected<std::unique_ptr<Storage>, std::string> open_lmdb_storage(const LmdbOptions& options) {
   const std::string& directory = options.directory;
-  tl::expected<Fd, std::string> lock = lock_directory(directory);
-  if (!lock) return tl::unexpected(lock.error());
-  if (const auto made = make_file(directory, options.map_bytes); !made) return tl::unexpected(made.error());
+  std::expected<Fd, std::string> lock = lock_directory(directory);
+  if (!lock) return std::unexpected(lock.error());
+  if (const auto made = make_file(directory, options.map_bytes); !made) return std::unexpected(made.error());
   const CrashGuard guard = guard_against_damage(directory, kExitAtStart);
-  tl::expected<Opened, std::string> opened = open_environment(directory, kFile, options.map_bytes);
-  if (!opened) return tl::unexpected(opened.error());
+  std::expected<Opened, std::string> opened = open_environment(directory, kFile, options.map_bytes);
+  if (!opened) return std::unexpected(opened.error());
   auto lmdb = std::make_unique<LmdbStorage>(directory, opened->map_bytes, std::move(*lock), std::move(opened->env));
-  if (const auto ready = lmdb->open(); !ready) return tl::unexpected(ready.error());
+  if (const auto ready = lmdb->open(); !ready) return std::unexpected(ready.error());
   return WriteAheadLog::open(directory, std::move(lmdb), RuntimeHooks(options.bug));
 }
 

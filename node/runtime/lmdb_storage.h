@@ -7,9 +7,9 @@
 #pragma once
 
 #include <cstddef>
+#include <expected>
 #include <memory>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "node/runtime/storage.h"
 #include "node/testing/bugs.h"
@@ -26,6 +26,6 @@ struct LmdbOptions {
 
 // Opens and locks the directory. The lock lasts until the storage is destroyed or the process dies. The error names the
 // directory and the problem, for example that another node uses it.
-tl::expected<std::unique_ptr<Storage>, std::string> open_lmdb_storage(const LmdbOptions& options);
+std::expected<std::unique_ptr<Storage>, std::string> open_lmdb_storage(const LmdbOptions& options);
 
 }  // namespace node

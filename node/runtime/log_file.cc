@@ -94,13 +94,13 @@ bool decode_batch(std::string_view bytes, std::vector<Persist>& items) {
   return true;
 }
 
-tl::expected<void, std::string> LogFile::create(const std::string& path) {
+std::expected<void, std::string> LogFile::create(const std::string& path) {
   const LogFile log(Fd(::open(path.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0644)), path);
   if (!log.fd_ || !log.write_and_sync(std::string(kBlockBytes, '\0'), 0)) return log.failure("make");
   return {};
 }
 
-tl::expected<LogFile, std::string> LogFile::open(const std::string& path, RuntimeHooks hooks) {
+std::expected<LogFile, std::string> LogFile::open(const std::string& path, RuntimeHooks hooks) {
   LogFile log(Fd(::open(path.c_str(), O_RDWR | O_CLOEXEC)), path);
   if (!log.fd_) return errno == ENOENT ? damaged_storage(path, "the file is missing") : log.failure("open");
   const off_t size = lseek(log.fd_.get(), 0, SEEK_END);
@@ -116,8 +116,8 @@ bool LogFile::holds_log(const std::string& path) {
   return fd && transfer_all(pread, fd.get(), bytes.data(), bytes.size(), 0) && block_at(bytes, 0).log > 0;
 }
 
-tl::unexpected<std::string> LogFile::failure(const char* doing) const {
-  return tl::unexpected(fmt::format("cannot {} {}: {}", doing, path_, strerror(errno)));
+std::unexpected<std::string> LogFile::failure(const char* doing) const {
+  return std::unexpected(fmt::format("cannot {} {}: {}", doing, path_, strerror(errno)));
 }
 
 bool LogFile::write_and_sync(std::string_view bytes, size_t at) const {
@@ -126,7 +126,7 @@ bool LogFile::write_and_sync(std::string_view bytes, size_t at) const {
   return fdatasync(fd_.get()) == 0;
 }
 
-tl::expected<void, std::string> LogFile::append(std::string_view batch) {
+std::expected<void, std::string> LogFile::append(std::string_view batch) {
   const std::string blocks = blocks_of(batch, number_, end_ / kBlockBytes);
   // The file grows ahead of the log, in large steps. So a batch only overwrites blocks, and its sync need not write the
   // file's metadata.
@@ -140,7 +140,7 @@ tl::expected<void, std::string> LogFile::append(std::string_view batch) {
   return {};
 }
 
-tl::expected<LogFile::Content, std::string> LogFile::read(uint64_t kept) const {
+std::expected<LogFile::Content, std::string> LogFile::read(uint64_t kept) const {
   // Sync first: a killed process may have left writes that are only in the page cache.
   if (fdatasync(fd_.get()) != 0) return failure("sync");
   std::string bytes(filled_, '\0');

@@ -15,9 +15,9 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <utility>
 #include <vector>
 
@@ -36,8 +36,8 @@ class LogFile {
   static constexpr size_t kBytes = size_t{8} << 20;
 
   // Makes a file without a log, in place of any other. The caller must sync the directory.
-  static tl::expected<void, std::string> create(const std::string& path);
-  static tl::expected<LogFile, std::string> open(const std::string& path, RuntimeHooks hooks = RuntimeHooks());
+  static std::expected<void, std::string> create(const std::string& path);
+  static std::expected<LogFile, std::string> open(const std::string& path, RuntimeHooks hooks = RuntimeHooks());
   // Whether the file exists, and begins with an intact block of a log.
   static bool holds_log(const std::string& path);
 
@@ -47,7 +47,7 @@ class LogFile {
   };
   // Syncs and reads the file. The items of a log whose number is at most `kept` are not needed, and are left out. Fails
   // if damage may have hidden a batch of a later log.
-  tl::expected<Content, std::string> read(uint64_t kept) const;
+  std::expected<Content, std::string> read(uint64_t kept) const;
 
   // Starts a new log in this file. The old log stays readable until the first new batch is written.
   void begin(uint64_t number) {
@@ -58,11 +58,11 @@ class LogFile {
   const std::string& path() const { return path_; }
   bool fits(size_t bytes) const { return end_ + bytes <= kBytes; }  // roughly: the file may grow a little beyond that
   // Appends an encoded batch, and returns once it is on disk.
-  tl::expected<void, std::string> append(std::string_view batch);
+  std::expected<void, std::string> append(std::string_view batch);
 
  private:
   LogFile(Fd fd, std::string path) : fd_(std::move(fd)), path_(std::move(path)) {}
-  tl::unexpected<std::string> failure(const char* doing) const;
+  std::unexpected<std::string> failure(const char* doing) const;
   bool write_and_sync(std::string_view bytes, size_t at) const;
 
   Fd fd_;

@@ -6,8 +6,8 @@ namespace {
 
 class MemoryStorage : public Storage {
  public:
-  tl::expected<void, std::string> read(const Take&) override { return {}; }
-  tl::expected<void, std::string> commit(const std::vector<Persist>&) override { return {}; }
+  std::expected<void, std::string> read(const Take&) override { return {}; }
+  std::expected<void, std::string> commit(const std::vector<Persist>&) override { return {}; }
   bool remembers() const override { return false; }
   std::string describe() const override { return "memory"; }
 };

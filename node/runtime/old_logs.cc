@@ -31,14 +31,14 @@ OldFrame take_old_frame(Reader& r) {
   return {log, {start, length}};
 }
 
-tl::expected<LogFile::Content, std::string> read_old_log(const std::string& path, uint64_t kept) {
+std::expected<LogFile::Content, std::string> read_old_log(const std::string& path, uint64_t kept) {
   LogFile::Content content;
   std::error_code code;
   const uintmax_t size = std::filesystem::file_size(path, code);
   if (code == std::errc::no_such_file_or_directory) return content;
   std::string bytes(code ? 0 : size, '\0');
   if (code || !std::ifstream(path, std::ios::binary).read(bytes.data(), std::ssize(bytes))) {
-    return tl::unexpected(fmt::format("cannot read {}: {}", path, code ? code.message() : strerror(errno)));
+    return std::unexpected(fmt::format("cannot read {}: {}", path, code ? code.message() : strerror(errno)));
   }
   Reader r(bytes);
   size_t end = 0;
@@ -58,7 +58,7 @@ tl::expected<LogFile::Content, std::string> read_old_log(const std::string& path
 
 }  // namespace
 
-tl::expected<LogFile::Content, std::string> read_old_logs(const std::array<std::string, 2>& paths, uint64_t kept) {
+std::expected<LogFile::Content, std::string> read_old_logs(const std::array<std::string, 2>& paths, uint64_t kept) {
   std::array logs = {read_old_log(paths[0], kept), read_old_log(paths[1], kept)};
   for (const auto& log : logs) {
     if (!log) return log;

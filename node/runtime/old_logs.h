@@ -3,8 +3,8 @@
 #pragma once
 
 #include <array>
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "node/runtime/log_file.h"
 
@@ -12,6 +12,6 @@ namespace node {
 
 // Returns the items of all logs with a number above `kept`, oldest first, and the highest number so far. A missing file
 // counts as empty.
-tl::expected<LogFile::Content, std::string> read_old_logs(const std::array<std::string, 2>& paths, uint64_t kept);
+std::expected<LogFile::Content, std::string> read_old_logs(const std::array<std::string, 2>& paths, uint64_t kept);
 
 }  // namespace node

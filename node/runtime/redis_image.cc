@@ -27,7 +27,7 @@ size_t index_of(Table table) { return static_cast<size_t>(table); }
 
 RedisResult<void> RedisImage::commit(const std::vector<Persist>& batch) {
   const RedisResult<Sizes> held = transact(batch);
-  if (!held) return tl::unexpected(held.error());
+  if (!held) return std::unexpected(held.error());
   for (const Persist& persist : batch) {
     auto& image = image_[index_of(persist.table)];
     if (persist.value) {
@@ -71,8 +71,8 @@ RedisResult<RedisImage::Sizes> RedisImage::transact(const std::vector<Persist>& 
   link_.send({"EXEC"});
   Sizes held{};
   const auto done = link_.receive(writes + held.size() + 2);
-  if (!done) return tl::unexpected(done.error());
-  if (done->list.size() != writes + held.size()) return tl::unexpected(RedisTrouble{"EXEC did not do all"});
+  if (!done) return std::unexpected(done.error());
+  if (done->list.size() != writes + held.size()) return std::unexpected(RedisTrouble{"EXEC did not do all"});
   for (size_t table = 0; table < held.size(); ++table)
     held[table] = static_cast<size_t>(done->list[writes + table].number);
   return held;
@@ -83,15 +83,15 @@ RedisResult<RedisImage::Sizes> RedisImage::transact(const std::vector<Persist>& 
 // Makes sure that Redis holds data of the current version, and nothing else.
 RedisResult<void> RedisImage::prepare() {
   const auto found = link_.ask({"GET", kVersionKey});
-  if (!found) return tl::unexpected(found.error());
+  if (!found) return std::unexpected(found.error());
   if (found->kind != RedisReply::Kind::kNil) {
     if (const auto known = check_storage_version(found->text, kRedisVersion); !known)
-      return tl::unexpected(RedisTrouble{known.error()});
+      return std::unexpected(RedisTrouble{known.error()});
   }
   if (auto done = discard_unfinished_image(); !done) return done;  // first, because even the version needs memory
   const std::string current = std::to_string(kRedisVersion);
   if (found->text == current) return {};
-  return link_.ask({"SET", kVersionKey, current}).map([](const RedisReply&) {});
+  return link_.ask({"SET", kVersionKey, current}).transform([](const RedisReply&) {});
 }
 
 RedisResult<void> RedisImage::read() {
@@ -111,7 +111,7 @@ RedisResult<void> RedisImage::scan(Table table, const std::function<void(std::st
   std::string cursor = "0";
   do {
     auto page = link_.ask({"HSCAN", kRedisHashes[index_of(table)], cursor, "COUNT", "4000"});
-    if (!page) return tl::unexpected(page.error());
+    if (!page) return std::unexpected(page.error());
     cursor = page->list[0].text;
     std::vector<RedisReply>& pairs = page->list[1].list;
     for (size_t i = 0; i + 1 < pairs.size(); i += 2) take(std::move(pairs[i].text), std::move(pairs[i + 1].text));
@@ -128,7 +128,7 @@ RedisResult<void> RedisImage::write_back() {
   RedisResult<void> result;
   if (hooks_.takes_over_write_back(*this, result)) return result;
   const auto differences = find_differences();
-  if (!differences) return tl::unexpected(differences.error());
+  if (!differences) return std::unexpected(differences.error());
   const auto [records, hints, state] = sizes();
   if (!differences->empty()) {
     const bool most = differences->size() > (records + hints + state) / 2;
@@ -147,18 +147,18 @@ RedisResult<void> RedisImage::write(const std::vector<Difference>& differences) 
   }
   link_.send({"SET", kVersionKey, std::to_string(kRedisVersion)});
   link_.send({"EXEC"});
-  return link_.receive(differences.size() + 3).map([](const RedisReply&) {});
+  return link_.receive(differences.size() + 3).transform([](const RedisReply&) {});
 }
 
 RedisResult<std::vector<RedisImage::Difference>> RedisImage::find_differences() {
   std::vector<Difference> differences;
   for (const Table table : kTables) {
     const auto held = compare(table, differences);
-    if (!held) return tl::unexpected(held.error());
+    if (!held) return std::unexpected(held.error());
     const auto size = link_.ask({"HLEN", kRedisHashes[index_of(table)]});
-    if (!size) return tl::unexpected(size.error());
+    if (!size) return std::unexpected(size.error());
     if (static_cast<size_t>(size->number) == *held) continue;
-    if (auto done = find_extra_keys(table, differences); !done) return tl::unexpected(done.error());
+    if (auto done = find_extra_keys(table, differences); !done) return std::unexpected(done.error());
   }
   return differences;
 }
@@ -177,7 +177,7 @@ RedisResult<size_t> RedisImage::compare(Table table, std::vector<Difference>& di
       bytes += next->second.size();
     }
     const auto values = link_.ask(words);
-    if (!values) return tl::unexpected(values.error());
+    if (!values) return std::unexpected(values.error());
     size_t at = 0;
     for (auto item = first; item != next; ++item, ++at) {
       const RedisReply& value = values->list[at];
@@ -206,7 +206,7 @@ RedisResult<void> RedisImage::find_extra_keys(Table table, std::vector<Differenc
 RedisResult<void> RedisImage::discard_unfinished_image() {
   auto reply = link_.ask({"EXISTS", kNewNames[0], kNewNames[1], kNewNames[2]});
   if (reply && reply->number > 0) reply = link_.ask({"DEL", kNewNames[0], kNewNames[1], kNewNames[2]});
-  return reply.map([](const RedisReply&) {});
+  return reply.transform([](const RedisReply&) {});
 }
 
 // Replaces Redis's contents with the node's in-memory copy. The replacement is atomic, even if the node or Redis dies
@@ -217,7 +217,7 @@ RedisResult<void> RedisImage::write_image() {
     for (const auto& [key, value] : image_[table]) {
       link_.send({"HSET", kNewNames[table], key, value});
       if (++sent < kCommandsAtOnce) continue;
-      if (auto taken = link_.receive(std::exchange(sent, 0)); !taken) return tl::unexpected(taken.error());
+      if (auto taken = link_.receive(std::exchange(sent, 0)); !taken) return std::unexpected(taken.error());
     }
   }
   link_.send({"MULTI"});
@@ -230,7 +230,7 @@ RedisResult<void> RedisImage::write_image() {
   }
   link_.send({"SET", kVersionKey, std::to_string(kRedisVersion)});
   link_.send({"EXEC"});
-  return link_.receive(sent + kTables.size() + 3).map([](const RedisReply&) {});
+  return link_.receive(sent + kTables.size() + 3).transform([](const RedisReply&) {});
 }
 
 }  // namespace node

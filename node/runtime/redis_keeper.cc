@@ -79,7 +79,7 @@ RedisKeeper::Try RedisKeeper::attempt(const std::function<RedisResult<void>()>& 
   hooks_.give_up_early(refuses, lasts);
   const Instant deadline = refuses ? waiting.began + kLongestRefusal : waiting.heard + timeout;
   if (lasts || link_.now() + waiting.pause > deadline) {
-    return tl::unexpected(fmt::format("redis at {}: {}", options_.address.text(), trouble.what));
+    return std::unexpected(fmt::format("redis at {}: {}", options_.address.text(), trouble.what));
   }
   const std::string complaint = (refuses ? "is waited for: " : "is away: ") + trouble.what;
   const bool is_missed = image_.is_read() || (!reached_ && link_.now() - waiting.began > kUsualStart);
@@ -99,14 +99,14 @@ RedisResult<void> RedisKeeper::connect() {
   link_.send({"SELECT", std::to_string(options_.address.database)});
   link_.send({"INFO", "server"});
   const auto info = link_.receive(3);
-  if (!info) return tl::unexpected(info.error());
+  if (!info) return std::unexpected(info.error());
   if (image_.is_read()) {  // another node may have taken over Redis while this node was disconnected
     if (auto alone = find_no_other_node(link_.now()); !alone) return alone;
   }
   const std::string run_id(after(info->text, "run_id:", "\r\n"));
   if (reached_ && run_id == run_id_) return {};
   const auto durability = read_settings();
-  if (!durability) return tl::unexpected(durability.error());
+  if (!durability) return std::unexpected(durability.error());
   if (!reached_) durability_ = *durability;
   if (image_.is_read()) {
     if (std::exchange(greeted_, run_id) != run_id) link_.log("is another process than before, " + *durability);
@@ -123,9 +123,9 @@ RedisResult<void> RedisKeeper::connect() {
 // `since` is the time at which this node first reached Redis.
 RedisResult<void> RedisKeeper::find_no_other_node(Instant since) {
   const auto self = link_.ask({"CLIENT", "ID"});
-  if (!self) return tl::unexpected(self.error());
+  if (!self) return std::unexpected(self.error());
   const auto list = link_.ask({"CLIENT", "LIST"});
-  if (!list) return tl::unexpected(list.error());
+  if (!list) return std::unexpected(list.error());
   std::istringstream lines(list->text);
   for (std::string line; std::getline(lines, line);) {
     const auto field = [&line](std::string_view label) { return std::string(after(line, label, " ")); };
@@ -138,13 +138,13 @@ RedisResult<void> RedisKeeper::find_no_other_node(Instant since) {
     bool dead = silent >= kSilentSeconds;
     hooks_.wait_for_dead(dead);
     if (dead) {
-      if (const auto closed = link_.ask({"CLIENT", "KILL", "ID", id}); !closed) return tl::unexpected(closed.error());
+      if (const auto closed = link_.ask({"CLIENT", "KILL", "ID", id}); !closed) return std::unexpected(closed.error());
       link_.log(fmt::format("had a connection of a node that was silent for {} s; it is closed", silent));
       continue;
     }
     const bool lives = silent < 2 && link_.now() - since > kWatched;
-    return tl::unexpected(RedisTrouble{"in use by another node; every node needs a Redis of its own",
-                                       lives ? RedisTrouble::Kind::kLasting : RedisTrouble::Kind::kAway});
+    return std::unexpected(RedisTrouble{"in use by another node; every node needs a Redis of its own",
+                                        lives ? RedisTrouble::Kind::kLasting : RedisTrouble::Kind::kAway});
   }
   return {};
 }
@@ -155,7 +155,7 @@ RedisResult<std::string> RedisKeeper::read_settings() {
   std::string durability;
   if (hooks_.takes_over_settings(durability)) return durability;
   const auto info = link_.ask({"INFO"});
-  if (!info) return tl::unexpected(info.error());
+  if (!info) return std::unexpected(info.error());
   const std::string policy(after(info->text, "maxmemory_policy:", "\r\n"));
   if (policy.starts_with("allkeys-")) {
     return refused("its setting maxmemory-policy " + policy +
@@ -168,14 +168,14 @@ RedisResult<std::string> RedisKeeper::read_settings() {
   }
   const auto setting = [this](std::string_view name) -> RedisResult<std::string> {
     const auto reply = link_.ask({"CONFIG", "GET", name});
-    if (!reply) return tl::unexpected(reply.error());
+    if (!reply) return std::unexpected(reply.error());
     return reply->list.size() == 2 ? reply->list[1].text : "";
   };
   const auto append_only = setting("appendonly"), sync = setting("appendfsync"),
              lazy = setting("no-appendfsync-on-rewrite");
   for (const auto* each : {&append_only, &sync, &lazy}) {
     if (*each) continue;
-    if (each->error().kind != RedisTrouble::Kind::kLasting) return tl::unexpected(each->error());
+    if (each->error().kind != RedisTrouble::Kind::kLasting) return std::unexpected(each->error());
     if (!options_.allow_unsynced)
       return refused("it does not tell whether it syncs: " + each->error().what + ". Allow CONFIG GET" + kOrAllow);
     return "which does not tell what it keeps: " + each->error().what;
@@ -192,8 +192,8 @@ RedisResult<std::string> RedisKeeper::read_settings() {
 
 // Returns the error for an unsafe Redis setting. The error is fatal only at start-up. A running node keeps retrying
 // until the operator fixes the setting, because the node's memory may hold the only copy of the data.
-tl::unexpected<RedisTrouble> RedisKeeper::refused(std::string why) const {
-  return tl::unexpected(
+std::unexpected<RedisTrouble> RedisKeeper::refused(std::string why) const {
+  return std::unexpected(
       RedisTrouble{std::move(why), image_.is_read() ? RedisTrouble::Kind::kRefusing : RedisTrouble::Kind::kLasting});
 }
 

@@ -20,7 +20,7 @@ class RedisKeeper {
  public:
   // The result of an attempt: nullopt if it succeeded, a delay after which to repeat the call, or an error if storage
   // has failed for good.
-  using Try = tl::expected<std::optional<Duration>, std::string>;
+  using Try = std::expected<std::optional<Duration>, std::string>;
   // After this time without a batch, the caller commits an empty batch. The empty commit detects changes in Redis, and
   // shows that this node is alive.
   static constexpr std::chrono::milliseconds kSilence{250};
@@ -50,7 +50,7 @@ class RedisKeeper {
   RedisResult<void> connect();
   RedisResult<void> find_no_other_node(Instant since);
   RedisResult<std::string> read_settings();
-  tl::unexpected<RedisTrouble> refused(std::string why) const;
+  std::unexpected<RedisTrouble> refused(std::string why) const;
 
   RedisLink& link_;
   const RedisOptions options_;

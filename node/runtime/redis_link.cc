@@ -15,7 +15,7 @@ RedisResult<void> find_no_error(const RedisReply& reply) {
   using Kind = RedisTrouble::Kind;
   if (reply.kind == RedisReply::Kind::kError) {
     const bool passes = std::count(kPassing.begin(), kPassing.end(), reply.text.substr(0, reply.text.find(' '))) > 0;
-    return tl::unexpected(RedisTrouble{reply.text, passes ? Kind::kRefusing : Kind::kLasting});
+    return std::unexpected(RedisTrouble{reply.text, passes ? Kind::kRefusing : Kind::kLasting});
   }
   for (const RedisReply& element : reply.list) {
     if (auto good = find_no_error(element); !good) return good;
@@ -33,7 +33,7 @@ RedisResult<RedisReply> RedisLink::receive(size_t count) {
     if (!last) return last;
     if (all) all = find_no_error(*last);
   }
-  if (!all) return tl::unexpected(all.error());
+  if (!all) return std::unexpected(all.error());
   return last;
 }
 

@@ -3,9 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "node/base/time.h"
@@ -30,7 +30,7 @@ struct RedisTrouble {
   Kind kind = Kind::kLasting;
 };
 template <class T>
-using RedisResult = tl::expected<T, RedisTrouble>;
+using RedisResult = std::expected<T, RedisTrouble>;
 
 class RedisLink {
  public:

@@ -38,7 +38,7 @@ class HiredisLink : public RedisLink {
     const timeval limit{options_.timeout.count() / 1000, options_.timeout.count() % 1000 * 1000};
     connection_.reset(address.path.empty() ? redisConnectWithTimeout(address.host.c_str(), address.port, limit)
                                            : redisConnectUnixWithTimeout(address.path.c_str(), limit));
-    if (!connection_) return tl::unexpected(RedisTrouble{"no memory for a connection"});
+    if (!connection_) return std::unexpected(RedisTrouble{"no memory for a connection"});
     if (connection_->err != 0) return lost();
     redisSetTimeout(connection_.get(), limit);
     return {};
@@ -71,8 +71,8 @@ class HiredisLink : public RedisLink {
   }
 
  private:
-  tl::unexpected<RedisTrouble> lost() const {
-    return tl::unexpected(RedisTrouble{connection_->errstr, RedisTrouble::Kind::kAway});
+  std::unexpected<RedisTrouble> lost() const {
+    return std::unexpected(RedisTrouble{connection_->errstr, RedisTrouble::Kind::kAway});
   }
 
   const RedisOptions options_;
@@ -81,10 +81,10 @@ class HiredisLink : public RedisLink {
   std::vector<size_t> word_sizes_;
 };
 
-tl::expected<void, std::string> retry_until_done(const std::function<RedisKeeper::Try()>& attempt) {
+std::expected<void, std::string> retry_until_done(const std::function<RedisKeeper::Try()>& attempt) {
   while (true) {
     const RedisKeeper::Try tried = attempt();
-    if (!tried) return tl::unexpected(tried.error());
+    if (!tried) return std::unexpected(tried.error());
     const std::optional<Duration> pause = *tried;
     if (!pause) return {};
     std::this_thread::sleep_for(*pause);
@@ -96,11 +96,11 @@ class RedisStorage : public Storage {
   explicit RedisStorage(const RedisOptions& options)
       : where_(options.address.text()), link_(options), keeper_(link_, options) {}
 
-  tl::expected<void, std::string> open() {
+  std::expected<void, std::string> open() {
     return retry_until_done([this] { return keeper_.open(); });
   }
 
-  tl::expected<void, std::string> read(const Take& take) override {
+  std::expected<void, std::string> read(const Take& take) override {
     if (auto done = retry_until_done([this] { return keeper_.read(); }); !done) return done;
     Instant spoke = link_.now();
     for (const Table table : kReadingOrder) {
@@ -115,7 +115,7 @@ class RedisStorage : public Storage {
     return {};
   }
 
-  tl::expected<void, std::string> commit(const std::vector<Persist>& batch) override {
+  std::expected<void, std::string> commit(const std::vector<Persist>& batch) override {
     return retry_until_done([&] { return keeper_.commit(batch); });
   }
 
@@ -135,10 +135,10 @@ std::string RedisAddress::text() const {
   return (path.empty() ? fmt::format("{}:{}", host, port) : path) + (database == 0 ? "" : fmt::format("/{}", database));
 }
 
-tl::expected<RedisAddress, std::string> parse_redis_url(std::string_view url) {
+std::expected<RedisAddress, std::string> parse_redis_url(std::string_view url) {
   constexpr std::string_view kUnix = "redis+unix://", kTcp = "redis://";
   const auto wrong = [url](std::string_view why) {
-    return tl::unexpected(fmt::format("'{}' is no redis://HOST:PORT[/DB] and no redis+unix:///PATH: {}", url, why));
+    return std::unexpected(fmt::format("'{}' is no redis://HOST:PORT[/DB] and no redis+unix:///PATH: {}", url, why));
   };
   const auto number = [](std::string_view text, int most) {
     int value = -1;
@@ -173,9 +173,9 @@ std::unique_ptr<RedisLink> make_redis_link(const RedisOptions& options) {
   return std::make_unique<HiredisLink>(options);
 }
 
-tl::expected<std::unique_ptr<Storage>, std::string> open_redis_storage(const RedisOptions& options) {
+std::expected<std::unique_ptr<Storage>, std::string> open_redis_storage(const RedisOptions& options) {
   auto storage = std::make_unique<RedisStorage>(options);
-  if (auto opened = storage->open(); !opened) return tl::unexpected(opened.error());
+  if (auto opened = storage->open(); !opened) return std::unexpected(opened.error());
   return storage;
 }
 

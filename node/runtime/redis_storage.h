@@ -4,10 +4,10 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <memory>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 #include "node/runtime/redis_link.h"
 #include "node/runtime/storage.h"
@@ -24,7 +24,7 @@ struct RedisAddress {
 
   std::string text() const;  // "127.0.0.1:6379" or the path, for log and error messages
 };
-tl::expected<RedisAddress, std::string> parse_redis_url(std::string_view url);
+std::expected<RedisAddress, std::string> parse_redis_url(std::string_view url);
 
 struct RedisOptions {
   RedisAddress address;
@@ -39,6 +39,6 @@ std::unique_ptr<RedisLink> make_redis_link(const RedisOptions& options);  // the
 
 // Opens the storage in Redis. An error gives the address and the reason, for example that Redis is unreachable or used
 // by another node.
-tl::expected<std::unique_ptr<Storage>, std::string> open_redis_storage(const RedisOptions& options);
+std::expected<std::unique_ptr<Storage>, std::string> open_redis_storage(const RedisOptions& options);
 
 }  // namespace node

@@ -65,7 +65,7 @@ Runtime::Runtime(RuntimeOptions options, Step step)
 
 Runtime::~Runtime() = default;
 
-tl::expected<void, std::string> Runtime::start() {
+std::expected<void, std::string> Runtime::start() {
   const Instant began = monotonic_now();
   // Listen first, so that an unavailable address is reported before a long load.
   if (auto listening = server_.listen(); !listening) return listening;
@@ -89,13 +89,13 @@ tl::expected<void, std::string> Runtime::start() {
 
 // Loads the stored items, and passes them to the core page by page. The last page is only queued in the inbox, because
 // it makes the core start working, and the storage thread does not exist yet.
-tl::expected<void, std::string> Runtime::load(std::array<size_t, kTables.size()>& counts) {
+std::expected<void, std::string> Runtime::load(std::array<size_t, kTables.size()>& counts) {
   const Start::Detail detail = options_.storage->remembers() ? Start::Detail::kItem : Start::Detail::kNumber;
   ImageReader reader(*options_.storage);
   bool first = true;
   for (bool more = true; more && !halt_; first = false) {
-    tl::expected<ImageReader::Page, std::string> page = reader.next();
-    if (!page) return tl::unexpected(page.error());
+    std::expected<ImageReader::Page, std::string> page = reader.next();
+    if (!page) return std::unexpected(page.error());
     for (const StoredItem& item : page->items) ++counts[static_cast<size_t>(item.table)];
     more = page->more;
     Input input = Stored{std::move(page->items), more};

@@ -14,11 +14,11 @@
 #include <array>
 #include <atomic>
 #include <chrono>
+#include <expected>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "node/node.h"
@@ -58,7 +58,7 @@ class Runtime {
   ~Runtime();
 
   // Opens the listening sockets, and loads the stored items into the core. The error says what failed and why.
-  tl::expected<void, std::string> start();
+  std::expected<void, std::string> start();
   // Runs until stop() or a Halt effect. Returns the exit code: 0, or that of the Halt.
   int run();
   // Makes run() stop accepting requests, commit and answer the accepted ones, and return. Safe from any thread or
@@ -68,7 +68,7 @@ class Runtime {
   const Address& address() const { return server_.listen_address(); }
 
  private:
-  tl::expected<void, std::string> load(std::array<size_t, kTables.size()>& counts);
+  std::expected<void, std::string> load(std::array<size_t, kTables.size()>& counts);
   void turn();
   // Passes the inputs that are now in the inbox to the core. Inputs that arrive meanwhile wait for the next call.
   // Client requests are served only until the time `until`. The remaining requests wait for the next turn of the event

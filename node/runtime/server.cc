@@ -26,19 +26,19 @@ constexpr size_t kReservedPerPeer = 4;
 constexpr auto kComplainEvery = std::chrono::seconds(10);
 constexpr auto kAcceptPause = std::chrono::milliseconds(100);
 
-tl::expected<Fd, std::string> open_listener(const Address& address) {
+std::expected<Fd, std::string> open_listener(const Address& address) {
   Fd fd(socket(address.family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  if (!fd) return tl::unexpected(fmt::format("cannot open a socket: {}", strerror(errno)));
+  if (!fd) return std::unexpected(fmt::format("cannot open a socket: {}", strerror(errno)));
   set_option(fd, SOL_SOCKET, SO_REUSEADDR, 1);
   if (bind(fd.get(), address.get(), address.length()) != 0 || ::listen(fd.get(), kBacklog) != 0) {
-    return tl::unexpected(fmt::format("cannot listen on {}: {}", address.text(), strerror(errno)));
+    return std::unexpected(fmt::format("cannot listen on {}: {}", address.text(), strerror(errno)));
   }
   return fd;
 }
 
-tl::expected<Fd, std::string> adopt_listener(int inherited) {
+std::expected<Fd, std::string> adopt_listener(int inherited) {
   const auto trouble = [inherited](const std::string& why) {
-    return tl::unexpected(fmt::format("inherited file descriptor {}: {}", inherited, why));
+    return std::unexpected(fmt::format("inherited file descriptor {}: {}", inherited, why));
   };
   int type = 0;
   socklen_t length = sizeof type;
@@ -67,16 +67,16 @@ Server::Server(event_base* base, ServerOptions options, Inbox* inbox) : base_(ba
 
 Server::~Server() = default;
 
-tl::expected<void, std::string> Server::listen() {
-  tl::expected<Fd, std::string> listener = open_listener(options_.listen);
-  if (!listener) return tl::unexpected(listener.error());
+std::expected<void, std::string> Server::listen() {
+  std::expected<Fd, std::string> listener = open_listener(options_.listen);
+  if (!listener) return std::unexpected(listener.error());
   const auto bound = Address::of_socket(listener->get());
-  if (!bound) return tl::unexpected(bound.error());
+  if (!bound) return std::unexpected(bound.error());
   options_.listen = *bound;
   add_listener(std::move(*listener));
   if (options_.inherited_fd < 0) return {};
-  tl::expected<Fd, std::string> inherited = adopt_listener(options_.inherited_fd);
-  if (!inherited) return tl::unexpected(inherited.error());
+  std::expected<Fd, std::string> inherited = adopt_listener(options_.inherited_fd);
+  if (!inherited) return std::unexpected(inherited.error());
   add_listener(std::move(*inherited));
   return {};
 }

@@ -3,9 +3,9 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <memory>
 #include <string>
-#include <tl/expected.hpp>
 #include <unordered_map>
 #include <vector>
 
@@ -32,7 +32,7 @@ class Server {
   ~Server();
 
   // Opens the listening sockets. The error gives the address and the reason.
-  tl::expected<void, std::string> listen();
+  std::expected<void, std::string> listen();
   const Address& listen_address() const { return options_.listen; }  // has the actual port after listen()
   std::string inherited_address() const;                             // empty if no socket was inherited
 

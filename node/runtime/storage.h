@@ -6,12 +6,12 @@
 
 #include <array>
 #include <chrono>
+#include <expected>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "node/node.h"
@@ -24,14 +24,14 @@ class Storage {
 
   // read() calls `take` once for each stored item. If read() fails, `take` may have received only some of the items.
   using Take = std::function<void(StoredItem)>;
-  virtual tl::expected<void, std::string> read(const Take& take) = 0;
+  virtual std::expected<void, std::string> read(const Take& take) = 0;
 
   // Called for each item of read() that has a wrong checksum (checksums.h).
   virtual void note_damaged(Table /*table*/, const std::string& /*key*/) {}
 
   // Applies the whole batch in order, or fails and applies none of it. A committed batch survives kill -9. It survives
   // power loss only if the disk and the implementation guarantee that. After an error, commit() is not called again.
-  virtual tl::expected<void, std::string> commit(const std::vector<Persist>& batch) = 0;
+  virtual std::expected<void, std::string> commit(const std::vector<Persist>& batch) = 0;
 
   // If this returns a duration, commit() is called with an empty batch after that much idle time, so that the storage
   // can check its connection.
@@ -48,12 +48,12 @@ class Storage {
 // stored version counts as version 1.
 inline constexpr int kDirectoryVersion = 3, kRedisVersion = 2;
 // Fails if `found` is not a version number, or is newer than `known`.
-tl::expected<void, std::string> check_storage_version(std::string_view found, int known);
+std::expected<void, std::string> check_storage_version(std::string_view found, int known);
 
 // The order in which read() returns the tables. The state comes first, because it says how to read the others.
 inline constexpr std::array kReadingOrder = {Table::kState, Table::kRecords, Table::kHints};
 // The error for damage that the node cannot repair by itself, with the remedy.
-tl::unexpected<std::string> damaged_storage(std::string_view where, std::string_view what);
+std::unexpected<std::string> damaged_storage(std::string_view where, std::string_view what);
 
 // Returns a storage that keeps nothing, so a restarted node has lost all its data.
 std::unique_ptr<Storage> make_memory_storage();

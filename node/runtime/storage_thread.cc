@@ -77,7 +77,7 @@ void StorageThread::commit(const std::vector<Persist>& batch) {
     const std::lock_guard lock(mutex_);
     if (failed_) return;
   }
-  const tl::expected<void, std::string> result = storage_->commit(batch);
+  const std::expected<void, std::string> result = storage_->commit(batch);
   const std::lock_guard lock(mutex_);
   if (!result) {
     failed_ = true;

@@ -26,14 +26,14 @@ Persist WriteAheadLog::mark(uint64_t through) {
   return {0, Table::kState, kMarkKey, std::move(number)};
 }
 
-tl::expected<std::unique_ptr<Storage>, std::string> WriteAheadLog::open(const std::string& directory,
-                                                                        std::unique_ptr<Storage> beneath,
-                                                                        RuntimeHooks hooks) {
+std::expected<std::unique_ptr<Storage>, std::string> WriteAheadLog::open(const std::string& directory,
+                                                                         std::unique_ptr<Storage> beneath,
+                                                                         RuntimeHooks hooks) {
   const std::array<std::string, 2> paths = paths_in(directory);
-  tl::expected<LogFile, std::string> first = LogFile::open(paths[0], hooks);
-  if (!first) return tl::unexpected(first.error());
-  tl::expected<LogFile, std::string> second = LogFile::open(paths[1], hooks);
-  if (!second) return tl::unexpected(second.error());
+  std::expected<LogFile, std::string> first = LogFile::open(paths[0], hooks);
+  if (!first) return std::unexpected(first.error());
+  std::expected<LogFile, std::string> second = LogFile::open(paths[1], hooks);
+  if (!second) return std::unexpected(second.error());
   std::array<LogFile, 2> logs = {std::move(*first), std::move(*second)};
   return std::unique_ptr<Storage>(new WriteAheadLog(std::move(logs), std::move(beneath)));
 }
@@ -42,9 +42,9 @@ WriteAheadLog::~WriteAheadLog() {
   if (commit_.valid()) commit_.wait();
 }
 
-tl::expected<void, std::string> WriteAheadLog::read(const Take& take) {
+std::expected<void, std::string> WriteAheadLog::read(const Take& take) {
   std::vector<StoredItem> state;  // the items of the state table; they are emitted only after the logs have been read
-  tl::expected<Unkept, std::string> unkept;
+  std::expected<Unkept, std::string> unkept;
   bool laying = false, has_checksums = false, hides_damage = false;
   auto newer = items_.begin();
   // Passes to `take` the logged items that sort before `where`, or all remaining ones if `where` is null.
@@ -86,7 +86,7 @@ tl::expected<void, std::string> WriteAheadLog::read(const Take& take) {
   });
   if (!done) return done;
   if (!laying) begin_to_lay();
-  if (!unkept) return tl::unexpected(unkept.error());
+  if (!unkept) return std::unexpected(unkept.error());
   if (hides_damage) return damaged_storage(describe(), "an item that the log replaces has a wrong checksum");
   up_to(nullptr);
   if (unkept->count > 0) {
@@ -104,11 +104,11 @@ bool WriteAheadLog::InReadingOrder::operator()(const Where& a, const Where& b) c
   return a.first != b.first ? rank(a.first) < rank(b.first) : a.second < b.second;
 }
 
-tl::expected<WriteAheadLog::Unkept, std::string> WriteAheadLog::gather_unkept(uint64_t kept) {
+std::expected<WriteAheadLog::Unkept, std::string> WriteAheadLog::gather_unkept(uint64_t kept) {
   std::array<LogFile::Content, 2> contents;
   for (size_t i = 0; i < logs_.size(); ++i) {
-    tl::expected<LogFile::Content, std::string> content = logs_[i].read(kept);
-    if (!content) return tl::unexpected(content.error());
+    std::expected<LogFile::Content, std::string> content = logs_[i].read(kept);
+    if (!content) return std::unexpected(content.error());
     contents[i] = std::move(*content);
   }
   active_ = contents[1].number < contents[0].number ? 1 : 0;  // the file with the older log
@@ -125,7 +125,7 @@ tl::expected<WriteAheadLog::Unkept, std::string> WriteAheadLog::gather_unkept(ui
   return unkept;
 }
 
-tl::expected<void, std::string> WriteAheadLog::commit(const std::vector<Persist>& batch) {
+std::expected<void, std::string> WriteAheadLog::commit(const std::vector<Persist>& batch) {
   if (batch.empty()) return {};
   if (log().number() == 0) {  // read() has not run yet; run it now, so that existing logs are applied first
     if (Done done = read([](const StoredItem&) {}); !done) return done;

@@ -10,6 +10,7 @@
 
 #include <array>
 #include <cstdint>
+#include <expected>
 #include <future>
 #include <map>
 #include <memory>
@@ -17,7 +18,6 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <utility>
 #include <vector>
 
@@ -35,18 +35,18 @@ class WriteAheadLog : public Storage {
   static constexpr const char* kMarkKey = "logs kept";  // in Table::kState
 
   // The log files must exist in `directory`, and `beneath` must have a mark.
-  static tl::expected<std::unique_ptr<Storage>, std::string> open(const std::string& directory,
-                                                                  std::unique_ptr<Storage> beneath,
-                                                                  RuntimeHooks hooks = RuntimeHooks());
+  static std::expected<std::unique_ptr<Storage>, std::string> open(const std::string& directory,
+                                                                   std::unique_ptr<Storage> beneath,
+                                                                   RuntimeHooks hooks = RuntimeHooks());
   ~WriteAheadLog() override;
 
-  tl::expected<void, std::string> read(const Take& take) override;
+  std::expected<void, std::string> read(const Take& take) override;
   void note_damaged(Table table, const std::string& key) override { damaged_.emplace(table, key); }
-  tl::expected<void, std::string> commit(const std::vector<Persist>& batch) override;
+  std::expected<void, std::string> commit(const std::vector<Persist>& batch) override;
   std::string describe() const override { return beneath_->describe(); }
 
  private:
-  using Done = tl::expected<void, std::string>;
+  using Done = std::expected<void, std::string>;
   using Where = std::pair<Table, std::string>;
   struct InReadingOrder {
     bool operator()(const Where& a, const Where& b) const;
@@ -62,7 +62,7 @@ class WriteAheadLog : public Storage {
     uint64_t last = 0;  // the highest log number so far
     size_t count = 0;   // of uncommitted logs
   };
-  tl::expected<Unkept, std::string> gather_unkept(uint64_t kept);
+  std::expected<Unkept, std::string> gather_unkept(uint64_t kept);
   Done change_logs();
   Done commit_beneath(const Items& items, const std::vector<Persist>& batch, uint64_t through) const;
   void commit_in_background(uint64_t through);

@@ -14,7 +14,7 @@
 namespace node::forms {
 
 using Texts = std::vector<std::string>;
-using Verdict = tl::expected<void, std::string>;
+using Verdict = std::expected<void, std::string>;
 
 template <typename T>
 const T& at(const Options& options, T Options::*field) {

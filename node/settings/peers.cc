@@ -19,12 +19,12 @@ int parse_weight(const std::string& text) {
   return plain && times <= 100 ? static_cast<int>(times * 100 + 0.5) : 0;
 }
 
-tl::expected<Peer, std::string> parse_peer(const std::string& text) {
+std::expected<Peer, std::string> parse_peer(const std::string& text) {
   const size_t equals = text.find('=');
-  if (equals == std::string::npos) return tl::unexpected("--peers: '" + text + "' is not name=ip:port");
+  if (equals == std::string::npos) return std::unexpected("--peers: '" + text + "' is not name=ip:port");
   const size_t star = std::min(text.find('*', equals), text.size());
   const int weight = star == text.size() ? 100 : parse_weight(text.substr(star + 1));
-  if (weight == 0) return tl::unexpected("--peers: the weight in '" + text + "' is not 0.01 to 100");
+  if (weight == 0) return std::unexpected("--peers: the weight in '" + text + "' is not 0.01 to 100");
   return Peer{text.substr(0, equals), text.substr(equals + 1, star - equals - 1), weight};
 }
 
@@ -45,11 +45,11 @@ Form peers_form() {
     for (const Peer& peer : options.peers) texts.push_back(to_text(peer));
     return joined(texts);
   };
-  form.take = [](Options& options, const std::vector<std::string>& given) -> tl::expected<void, std::string> {
+  form.take = [](Options& options, const std::vector<std::string>& given) -> std::expected<void, std::string> {
     options.peers.clear();
     for (const std::string& text : given) {
-      tl::expected<Peer, std::string> peer = parse_peer(text);
-      if (!peer) return tl::unexpected(std::move(peer.error()));
+      std::expected<Peer, std::string> peer = parse_peer(text);
+      if (!peer) return std::unexpected(std::move(peer.error()));
       options.peers.push_back(std::move(*peer));
     }
     return {};

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "node/options.h"
@@ -29,7 +29,7 @@ struct Form {
   std::function<std::string(const Options&)> show = {};
   // Stores the given text (or texts, for a list) in the options. The caller has already checked the text against the
   // allowed words or the number range. The error says what is wrong with the value.
-  std::function<tl::expected<void, std::string>(Options&, const std::vector<std::string>&)> take = {};
+  std::function<std::expected<void, std::string>(Options&, const std::vector<std::string>&)> take = {};
 };
 
 struct Setting {

@@ -2,9 +2,9 @@
 // CONFIG GET and the example file all derive from these rows. To add a setting, add a field to Options and a row.
 #pragma once
 
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <utility>
 #include <vector>
 
@@ -27,8 +27,8 @@ std::vector<std::pair<std::string, std::string>> settings(const Options& options
 std::string example_file();
 
 // Checks all settings, alone and against each other. The error names the setting, its value and the limit.
-tl::expected<void, std::string> validate(const Options& options);
+std::expected<void, std::string> validate(const Options& options);
 // Checks that `value` is in the setting's range. The error names the setting, the value and the limit.
-tl::expected<void, std::string> in_range(const Setting& setting, int64_t value);
+std::expected<void, std::string> in_range(const Setting& setting, int64_t value);
 
 }  // namespace node

@@ -18,9 +18,9 @@ constexpr int64_t kMib = 1 << 20;
 Form ring_form() {
   Form form;
   form.show = [](const Options& options) { return options.ring.to_string(); };
-  form.take = [](Options& options, const std::vector<std::string>& given) -> tl::expected<void, std::string> {
-    const tl::expected<RingKind, std::string> ring = RingKind::parse(given.front());
-    if (!ring) return tl::unexpected("--ring: " + ring.error());
+  form.take = [](Options& options, const std::vector<std::string>& given) -> std::expected<void, std::string> {
+    const std::expected<RingKind, std::string> ring = RingKind::parse(given.front());
+    if (!ring) return std::unexpected("--ring: " + ring.error());
     options.ring = *ring;
     return {};
   };
@@ -33,10 +33,10 @@ Form socket_form() {
     const int fd = options.process.listen_fd;
     return fd < 0 ? "" : std::to_string(fd);
   };
-  form.take = [](Options& options, const std::vector<std::string>& given) -> tl::expected<void, std::string> {
+  form.take = [](Options& options, const std::vector<std::string>& given) -> std::expected<void, std::string> {
     options.process.listen_fd = std::atoi(given.front().c_str());
     if (options.process.listen_fd >= 0) return {};
-    return tl::unexpected("--listen-fd " + given.front() + " is no file descriptor");
+    return std::unexpected("--listen-fd " + given.front() + " is no file descriptor");
   };
   return form;
 }

@@ -8,34 +8,34 @@ namespace node {
 
 namespace {
 
-using Verdict = tl::expected<void, std::string>;
+using Verdict = std::expected<void, std::string>;
 
 Verdict at_most(std::string_view what, int64_t value, std::string_view bound_name, int64_t bound) {
   if (value <= bound) return {};
-  return tl::unexpected(std::string(what) + " " + std::to_string(value) + " exceeds " +
-                        (bound_name.empty() ? "" : std::string(bound_name) + " ") + std::to_string(bound));
+  return std::unexpected(std::string(what) + " " + std::to_string(value) + " exceeds " +
+                         (bound_name.empty() ? "" : std::string(bound_name) + " ") + std::to_string(bound));
 }
 
 Verdict good_peers(const Options& options) {
   std::set<std::string_view> names, addresses;
   for (const Peer& peer : options.peers) {
     if (Verdict verdict = good_name(peer.name); !verdict) return verdict;
-    if (peer.address.empty()) return tl::unexpected("peer " + peer.name + " has no address");
+    if (peer.address.empty()) return std::unexpected("peer " + peer.name + " has no address");
     const std::string weight = "weight of peer " + peer.name + ", in percent,";
-    if (peer.weight < 1) return tl::unexpected(weight + " " + std::to_string(peer.weight) + " is less than 1");
+    if (peer.weight < 1) return std::unexpected(weight + " " + std::to_string(peer.weight) + " is less than 1");
     if (Verdict verdict = at_most(weight, peer.weight, "", 10'000); !verdict) return verdict;
-    if (!names.insert(peer.name).second) return tl::unexpected("peers name " + peer.name + " twice");
+    if (!names.insert(peer.name).second) return std::unexpected("peers name " + peer.name + " twice");
     if (!addresses.insert(peer.address).second) {
-      return tl::unexpected("peers give " + peer.address + " to two nodes, the second is " + peer.name);
+      return std::unexpected("peers give " + peer.address + " to two nodes, the second is " + peer.name);
     }
   }
   if (!options.join.empty()) {
     if (options.peers.empty()) return {};
-    return tl::unexpected("a node is told its peers or joins, not both: it learns of them from " +
-                          options.join.front());
+    return std::unexpected("a node is told its peers or joins, not both: it learns of them from " +
+                           options.join.front());
   }
-  if (!options.replaces.empty()) return tl::unexpected(std::string("only a node that joins can replace another"));
-  if (names.count(options.name) == 0) return tl::unexpected("peers do not name this node, " + options.name);
+  if (!options.replaces.empty()) return std::unexpected(std::string("only a node that joins can replace another"));
+  if (names.count(options.name) == 0) return std::unexpected("peers do not name this node, " + options.name);
   return {};
 }
 
@@ -45,10 +45,10 @@ Verdict good_ring(const Options& options) {
   const RingKind& ring = options.ring;
   const std::string name = "ring " + ring.to_string();
   if (ring.count < 1 || ring.count > kMost)
-    return tl::unexpected(name + " does not count 1 to " + std::to_string(kMost));
+    return std::unexpected(name + " does not count 1 to " + std::to_string(kMost));
   if (ring.cut == RingKind::Cut::kEqual) {
     if (kPoints % ring.count == 0) return {};
-    return tl::unexpected(name + " is no power of two: partitions would not be equal");
+    return std::unexpected(name + " is no power of two: partitions would not be equal");
   }
   int64_t points = 0;
   for (const Peer& peer : options.peers) points += std::max(1, (ring.count * peer.weight + 50) / 100);
@@ -70,7 +70,7 @@ Verdict good_quorums(const Options& options) {
 Verdict good_experiment(const Options& options) {
   const bool repairs = options.hints || options.anti_entropy || options.mode != Mode::kStrict;
   if (!options.non_expanding || !repairs) return {};
-  return tl::unexpected<std::string>(
+  return std::unexpected<std::string>(
       "experiment non-expanding needs mode strict, and hints and anti_entropy off: they repair what it measures");
 }
 
@@ -91,21 +91,22 @@ Verdict good_number(const Setting& setting, const Options& options) {
   const Setting& bound = setting_named(setting.below);
   const int64_t most = number_of(bound, options);
   if (value < most) return {};
-  return tl::unexpected(in_words(setting, value) + " is not below " + in_words(bound, most));
+  return std::unexpected(in_words(setting, value) + " is not below " + in_words(bound, most));
 }
 
 }  // namespace
 
-tl::expected<void, std::string> in_range(const Setting& setting, int64_t value) {
+std::expected<void, std::string> in_range(const Setting& setting, int64_t value) {
   const int64_t least = setting.form.least;
   if (value >= least) return at_most("--" + setting.name, value, "", setting.form.most);
   if (setting.argument != "MS") {
-    return tl::unexpected("--" + setting.name + " " + std::to_string(value) + " is less than " + std::to_string(least));
+    return std::unexpected("--" + setting.name + " " + std::to_string(value) + " is less than " +
+                           std::to_string(least));
   }
-  return tl::unexpected(in_words(setting, value) + " is less than " + std::to_string(least) + " ms");
+  return std::unexpected(in_words(setting, value) + " is less than " + std::to_string(least) + " ms");
 }
 
-tl::expected<void, std::string> validate(const Options& options) {
+std::expected<void, std::string> validate(const Options& options) {
   constexpr int64_t kMaxPeers = 256;
   const Verdict verdicts[] = {good_name(options.name),
                               good_peers(options),

@@ -77,8 +77,12 @@ const Shape* find_shape(std::string_view name) {
   return it == kShapes.end() ? nullptr : it;
 }
 
-tl::unexpected<Error> bad(std::string text) { return tl::unexpected(Error{Error::Kind::kBadRequest, std::move(text)}); }
-tl::unexpected<Error> too_big(std::string text) { return tl::unexpected(Error{Error::Kind::kTooBig, std::move(text)}); }
+std::unexpected<Error> bad(std::string text) {
+  return std::unexpected(Error{Error::Kind::kBadRequest, std::move(text)});
+}
+std::unexpected<Error> too_big(std::string text) {
+  return std::unexpected(Error{Error::Kind::kTooBig, std::move(text)});
+}
 
 // Parses the quantity of CART.ADD, or the delta of a counter command.
 Result<int64_t> parse_amount(const Words& words, const Shape& shape) {
@@ -373,11 +377,11 @@ Result<Command> parse_command(const Words& words, const Options& options) {
   }
   if (shape->kind == Kind::kCartAdd || shape->kind == Kind::kCounterIncr) {
     Result<int64_t> amount = parse_amount(words, *shape);
-    if (!amount) return tl::unexpected(amount.error());
+    if (!amount) return std::unexpected(amount.error());
     command.amount = *amount;
   }
   if (shape->kind == Kind::kRestore) {
-    if (Result<void> known = check_snapshot(words, shape->arguments + 1); !known) return tl::unexpected(known.error());
+    if (Result<void> known = check_snapshot(words, shape->arguments + 1); !known) return std::unexpected(known.error());
     Record record;
     if (!Record::decode(words[2], record) || !leaves_room_to_count(record)) {
       return bad("the record of RESTORE is none that SNAPSHOT gave");
@@ -387,7 +391,7 @@ Result<Command> parse_command(const Words& words, const Options& options) {
     command.timeout = 10 * options.request_timeout;  // it comes in bulk, and may wait behind many megabytes
   }
   Result<void> parsed = OptionParser(words, shape->arguments + 1, options, command).parse();
-  if (!parsed) return tl::unexpected(parsed.error());
+  if (!parsed) return std::unexpected(parsed.error());
   if (command.kind == Kind::kVdel && !command.context)
     return bad("VDEL needs CTX: what it deletes is what VGET showed");
   return command;

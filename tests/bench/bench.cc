@@ -28,7 +28,7 @@ namespace {
 
 using nlohmann::json;
 template <typename T>
-using Result = tl::expected<T, std::string>;
+using Result = std::expected<T, std::string>;
 
 constexpr int kRuns = 5;
 constexpr double kSetUpGoalMs = 300;
@@ -44,7 +44,7 @@ struct RunFigures {
 // Makes one `harness run` with these flags, and returns its figures.
 Result<RunFigures> measure(const Scratch& scratch, const std::vector<std::string>& flags) {
   auto ended = own_run(scratch, flags);
-  if (!ended) return tl::unexpected(ended.error());
+  if (!ended) return std::unexpected(ended.error());
   RunFigures measured;
   measured.exit_code = ended->exit_code;
   measured.results = std::move(ended->results);
@@ -62,7 +62,7 @@ Result<std::vector<double>> redis_benchmark(const Scratch& scratch, int port) {
   auto finished =
       run_program({"redis-benchmark", "-p", std::to_string(port), "-t", "set,get", "-n", "100000", "-c", "50", "--csv"},
                   scratch.path() / "log");
-  if (!finished) return tl::unexpected(finished.error());
+  if (!finished) return std::unexpected(finished.error());
   std::vector<double> rates;
   std::istringstream lines(finished->output);
   for (std::string line; std::getline(lines, line);) {
@@ -70,7 +70,7 @@ Result<std::vector<double>> redis_benchmark(const Scratch& scratch, int port) {
       rates.push_back(std::stod(line.substr(7)));
   }
   if (rates.size() != 2)
-    return tl::unexpected(
+    return std::unexpected(
         std::string("redis-benchmark gave no rates for SET and GET; is Debian's redis-tools installed?"));
   return rates;
 }
@@ -165,10 +165,10 @@ Result<BugRow> try_bug(const BenchFlags& flags, const Scratch& scratch, const Bu
     words.insert(words.end(), {"--seed", std::to_string(seed)});
     if (!flags.time_limit.empty()) words.insert(words.end(), {"--time-limit", flags.time_limit});
     auto clean = measure(scratch, words);
-    if (!clean) return tl::unexpected(clean.error());
+    if (!clean) return std::unexpected(clean.error());
     words.insert(words.end(), {"--bug", std::string(bug.name)});
     auto planted = measure(scratch, words);
-    if (!planted) return tl::unexpected(planted.error());
+    if (!planted) return std::unexpected(planted.error());
 
     const bool caught = verdict_of(planted->results, bug.checker) == "invalid";
     row.caught += caught ? 1 : 0;

@@ -74,17 +74,17 @@ bool wait_for_port(int port, std::chrono::milliseconds limit) {
 
 Result<void> start_redis(Servers& servers, std::vector<Server>& into, const Scratch& scratch, bool synced) {
   auto port = free_port();
-  if (!port) return tl::unexpected(port.error());
+  if (!port) return std::unexpected(port.error());
   const auto directory = scratch.path() / fmt::format("redis-{}", *port);
   std::filesystem::create_directories(directory);
   auto server =
       start_server({"redis-server", "--port", std::to_string(*port), "--bind", "127.0.0.1", "--dir", directory.string(),
                     "--save", "", "--appendonly", synced ? "yes" : "no", "--appendfsync", "always"},
                    scratch.path() / "redis.log");
-  if (!server) return tl::unexpected(server.error());
+  if (!server) return std::unexpected(server.error());
   into.push_back(std::move(*server));
   servers.ports.push_back(*port);
-  if (!wait_for_port(*port, 5s)) return tl::unexpected<std::string>("redis-server does not listen; is it installed?");
+  if (!wait_for_port(*port, 5s)) return std::unexpected<std::string>("redis-server does not listen; is it installed?");
   return {};
 }
 
@@ -100,9 +100,9 @@ Result<Server> start_server(const std::vector<std::string>& argv, const std::fil
   if (!file) return errno_error("cannot write " + log.string());
   auto process = Subprocess::start(
       argv, {.input = nothing.get(), .output = file.get(), .errors = file.get(), .search_path = true});
-  if (!process) return tl::unexpected(process.error());
+  if (!process) return std::unexpected(process.error());
   const auto pid = process->started();
-  if (!pid) return tl::unexpected(pid.error().text);
+  if (!pid) return std::unexpected(pid.error().text);
   return Server{std::move(*process), *pid, argv};
 }
 
@@ -123,7 +123,7 @@ double Servers::memory() const {
 Result<Servers> redis(const Scratch& scratch, bool synced) {
   Servers servers;
   if (auto started = start_redis(servers, servers.processes, scratch, synced); !started) {
-    return tl::unexpected(started.error());
+    return std::unexpected(started.error());
   }
   return servers;
 }
@@ -135,7 +135,7 @@ Result<Servers> nodes(const Scratch& scratch, Storage storage, int count, const 
   std::vector<std::string> peers;
   for (int i = 0; i < count; ++i) {
     auto port = free_port();
-    if (!port) return tl::unexpected(port.error());
+    if (!port) return std::unexpected(port.error());
     servers.ports.push_back(*port);
     peers.push_back(fmt::format("n{}=127.0.0.1:{}", i + 1, *port));
   }
@@ -160,7 +160,7 @@ Result<Servers> nodes(const Scratch& scratch, Storage storage, int count, const 
                                      sheds ? "50" : "60000"};
     if (storage == Storage::kRedis) {
       if (auto started = start_redis(stores, servers.beneath, scratch, false); !started) {
-        return tl::unexpected(started.error());
+        return std::unexpected(started.error());
       }
       argv.insert(argv.end(),
                   {"--storage", fmt::format("redis://127.0.0.1:{}", stores.ports.back()), "--allow-unsynced"});
@@ -173,14 +173,14 @@ Result<Servers> nodes(const Scratch& scratch, Storage storage, int count, const 
     }
     argv.insert(argv.end(), flags.begin(), flags.end());
     auto server = start_server(argv, scratch.path() / "nodes.log");
-    if (!server) return tl::unexpected(server.error());
+    if (!server) return std::unexpected(server.error());
     servers.processes.push_back(std::move(*server));
   }
   const auto deadline = Clock::now() + 30s;
   for (int port : servers.ports) {
-    if (!wait_for_port(port, 30s)) return tl::unexpected<std::string>("a node does not listen");
+    if (!wait_for_port(port, 30s)) return std::unexpected<std::string>("a node does not listen");
     while (!all_up(port)) {
-      if (Clock::now() > deadline) return tl::unexpected<std::string>("the nodes do not find each other");
+      if (Clock::now() > deadline) return std::unexpected<std::string>("the nodes do not find each other");
       std::this_thread::sleep_for(5ms);
     }
   }
@@ -190,7 +190,7 @@ Result<Servers> nodes(const Scratch& scratch, Storage storage, int count, const 
 Result<Rates> redis_benchmark(const Scratch& scratch, const Servers& servers, int pipeline, int requests, int keys) {
   const size_t parts = servers.ports.size();
   const int clients = (kConnections + static_cast<int>(parts) - 1) / static_cast<int>(parts);
-  std::vector<Result<Finished>> finished(parts, tl::unexpected(std::string()));
+  std::vector<Result<Finished>> finished(parts, std::unexpected(std::string()));
   std::vector<std::thread> threads;
   for (size_t i = 0; i < parts; ++i) {
     threads.emplace_back([&, i] {
@@ -203,7 +203,7 @@ Result<Rates> redis_benchmark(const Scratch& scratch, const Servers& servers, in
   for (std::thread& thread : threads) thread.join();
   Rates rates;
   for (const auto& one : finished) {
-    if (!one) return tl::unexpected(one.error());
+    if (!one) return std::unexpected(one.error());
     std::istringstream lines(one->output);
     for (std::string line; std::getline(lines, line);) {
       if (line.rfind("\"SET\",\"", 0) == 0) rates.set += std::stod(line.substr(7));
@@ -211,7 +211,7 @@ Result<Rates> redis_benchmark(const Scratch& scratch, const Servers& servers, in
     }
   }
   if (rates.set <= 0 || rates.get <= 0) {
-    return tl::unexpected<std::string>(
+    return std::unexpected<std::string>(
         "redis-benchmark gave no rates for SET and GET; is Debian's redis-tools installed?");
   }
   return rates;
@@ -272,8 +272,8 @@ Result<void> fill(LoadPlan plan) {
   plan.rate = 0;
   plan.route.clear();
   auto filled = run_load(plan);
-  if (!filled) return tl::unexpected(filled.error());
-  if (filled->ok != plan.keys) return tl::unexpected(fmt::format("{} of {} keys were stored", filled->ok, plan.keys));
+  if (!filled) return std::unexpected(filled.error());
+  if (filled->ok != plan.keys) return std::unexpected(fmt::format("{} of {} keys were stored", filled->ok, plan.keys));
   return {};
 }
 

@@ -4,9 +4,9 @@
 #include <sched.h>
 
 #include <chrono>
+#include <expected>
 #include <map>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/command.h"
@@ -17,7 +17,7 @@
 namespace harness::bench {
 
 template <typename T>
-using Result = tl::expected<T, std::string>;
+using Result = std::expected<T, std::string>;
 using Clock = std::chrono::steady_clock;
 
 constexpr int kNodes = 3;

@@ -49,7 +49,7 @@ int64_t take_peak_mib(const Servers& cluster) {
 
 Result<void> prepare(const Servers& cluster, const Requests& requests) {
   const size_t failed = count_failures(cluster.ports[0], requests);
-  if (failed > 0) return tl::unexpected(fmt::format("{} of {} preparing requests failed", failed, requests.size()));
+  if (failed > 0) return std::unexpected(fmt::format("{} of {} preparing requests failed", failed, requests.size()));
   return {};
 }
 
@@ -64,7 +64,7 @@ void measure_pipeline(Table& table, const std::string& what, const Servers& clus
 
 Result<void> on_large_set(const Scratch& scratch, Table& table) {
   const auto cluster = capped_nodes(scratch, Storage::kLmdb);
-  if (!cluster) return tl::unexpected(cluster.error());
+  if (!cluster) return std::unexpected(cluster.error());
   const auto member = [](const std::string& n) -> std::vector<std::string> {
     return {"SADD", "set", fmt::format("{:>1000}", n), "TIMEOUT", "60000"};
   };
@@ -80,7 +80,7 @@ Result<void> on_large_set(const Scratch& scratch, Table& table) {
 
 Result<void> on_large_values(const Scratch& scratch, Table& table) {
   const auto cluster = capped_nodes(scratch, Storage::kMemory);
-  if (!cluster) return tl::unexpected(cluster.error());
+  if (!cluster) return std::unexpected(cluster.error());
   const auto value = [](const std::string& n) -> std::vector<std::string> {
     return {"SET", n, std::string(1 << 20, 'v'), "W", "3", "TIMEOUT", "60000"};
   };
@@ -96,7 +96,7 @@ Result<void> on_large_values(const Scratch& scratch, Table& table) {
 
 Result<void> after_long_timeouts(const Scratch& scratch, Table& table) {
   const auto cluster = capped_nodes(scratch, Storage::kMemory);
-  if (!cluster) return tl::unexpected(cluster.error());
+  if (!cluster) return std::unexpected(cluster.error());
   const auto cost = [&](const char* timeout_ms) {
     const double before = cluster->cpu();
     count_failures(cluster->ports[0], numbered(150'000, [&](const std::string& n) {
@@ -115,7 +115,7 @@ Result<void> after_long_timeouts(const Scratch& scratch, Table& table) {
 Result<void> erasing_tombstones(const Scratch& scratch, Table& table) {
   constexpr int kKeys = 200'000;
   const auto cluster = capped_nodes(scratch, Storage::kMemory, {"--reap-after", "12000", "--max-hint-age", "1000"});
-  if (!cluster) return tl::unexpected(cluster.error());
+  if (!cluster) return std::unexpected(cluster.error());
   const auto each_key = [](const std::vector<std::string>& command) {
     return numbered(kKeys, [&](const std::string& n) {
       std::vector<std::string> words = command;
@@ -143,7 +143,7 @@ Result<void> erasing_tombstones(const Scratch& scratch, Table& table) {
 // The processor time of one request, in microseconds.
 Result<double> cost_of(const Servers& servers, const Requests& requests) {
   const double before = servers.cpu();
-  if (auto done = prepare(servers, requests); !done) return tl::unexpected(done.error());
+  if (auto done = prepare(servers, requests); !done) return std::unexpected(done.error());
   return (servers.cpu() - before) * 1e6 / static_cast<double>(requests.size());
 }
 
@@ -151,7 +151,7 @@ Result<double> cost_of(const Servers& servers, const Requests& requests) {
 Result<void> on_growing_key(const Scratch& scratch, Table& table, int scale) {
   const int members = 960 * scale;
   const auto cluster = capped_nodes(scratch, Storage::kMemory), server = redis(scratch, false);
-  if (!cluster || !server) return tl::unexpected(cluster ? server.error() : cluster.error());
+  if (!cluster || !server) return std::unexpected(cluster ? server.error() : cluster.error());
   const auto requests = [&](const std::string& command, int count) {
     return numbered(count, [&](const std::string& n) -> std::vector<std::string> {
       const std::string member = fmt::format("member:{}", std::stoi(n) % members);
@@ -165,7 +165,7 @@ Result<void> on_growing_key(const Scratch& scratch, Table& table, int scale) {
   for (const std::string command : {"SISMEMBER", "SADD", "CART.ADD"}) {
     const auto ours = cost_of(*cluster, requests(command, members / 2));
     const auto theirs = cost_of(*server, requests(command == "CART.ADD" ? "SADD" : command, 500'000));
-    if (!ours || !theirs) return tl::unexpected(ours ? theirs.error() : ours.error());
+    if (!ours || !theirs) return std::unexpected(ours ? theirs.error() : ours.error());
     table.line(fmt::format("pipelined {} at {} members", command, members), fmt::format("{:.0f} processor µs", *ours),
                fmt::format("{:.0f} times that of redis-server", *ours / *theirs));
   }
@@ -176,7 +176,7 @@ Result<void> idle_with_tombstones(const Scratch& scratch, Table& table, int scal
   constexpr std::chrono::seconds kScan{10};  // a scan of all slots takes 8 s
   const int keys = 100'000 * scale;
   const auto cluster = capped_nodes(scratch, Storage::kMemory);
-  if (!cluster) return tl::unexpected(cluster.error());
+  if (!cluster) return std::unexpected(cluster.error());
   for (int part = 0; part < scale; ++part) {
     for (const bool deletes : {false, true}) {
       const auto request = [&](const std::string& n) -> std::vector<std::string> {
@@ -197,7 +197,7 @@ Result<void> idle_with_tombstones(const Scratch& scratch, Table& table, int scal
 
 Result<void> with_a_dead_home(const Scratch& scratch, Table& table, int scale) {
   auto cluster = capped_nodes(scratch, Storage::kMemory);
-  if (!cluster) return tl::unexpected(cluster.error());
+  if (!cluster) return std::unexpected(cluster.error());
   cluster->processes.pop_back();
   std::this_thread::sleep_for(std::chrono::seconds(2));
   const Requests writes(100, {"SET", "key", std::string(100'000, 'v'), "TIMEOUT", "600000"});
@@ -214,7 +214,7 @@ Result<void> with_a_dead_home(const Scratch& scratch, Table& table, int scale) {
 Result<void> after_short_sessions(const Scratch& scratch, Table& table, int scale) {
   const int sessions = 3'000 * scale;
   const auto cluster = capped_nodes(scratch, Storage::kMemory);
-  if (!cluster) return tl::unexpected(cluster.error());
+  if (!cluster) return std::unexpected(cluster.error());
   std::this_thread::sleep_for(std::chrono::seconds(2));  // a new cluster makes no snapshot in its first second
   const auto increment = [](const std::string& n) -> std::vector<std::string> {
     return {"COUNTER.INCR", "counter", "1", "ID", n, "1", "1", "0", "TIMEOUT", "60000"};

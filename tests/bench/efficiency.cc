@@ -76,7 +76,7 @@ Result<void> learn_homes(Cluster& cluster) {
     for (const size_t home : cluster.home_of_slot) ++slots[home];
     if (slots.back() == 0 && std::find(slots.begin(), slots.end() - 1, 0) == slots.end() - 1) return {};
   }
-  return tl::unexpected<std::string>("CLUSTER SLOTS does not name every node as the first for some slots");
+  return std::unexpected<std::string>("CLUSTER SLOTS does not name every node as the first for some slots");
 }
 
 LoadPlan plan_for(const Cluster& cluster, uint64_t keys) {
@@ -97,10 +97,10 @@ Result<double> per_cpu_second(Cluster& cluster, uint64_t keys, int open) {
   const auto began = Clock::now();
   const double cpu = cluster.servers.cpu(), messages = sum_of(cluster.servers, "messages_sent");
   const auto done = run_load(plan);
-  if (!done) return tl::unexpected(done.error());
+  if (!done) return std::unexpected(done.error());
   const double spent = cluster.servers.cpu() - cpu, sent = sum_of(cluster.servers, "messages_sent") - messages;
   const double seconds = std::chrono::duration<double>(Clock::now() - began).count();
-  if (done->errors > 0) return tl::unexpected(done->first_error);
+  if (done->errors > 0) return std::unexpected(done->first_error);
   const auto operations = static_cast<double>(done->ok);
   cluster.messages_an_operation.push_back((sent - cluster.idle_messages * seconds) / operations);
   return operations / spent;
@@ -123,7 +123,7 @@ Result<std::vector<Cluster>> start(const Scratch& scratch, const Apart& apart) {
     apart.on_nodes_side();
     auto servers = nodes(scratch, Storage::kMemory, size);
     apart.on_clients_side();
-    if (!servers) return tl::unexpected(servers.error());
+    if (!servers) return std::unexpected(servers.error());
     Cluster cluster;
     cluster.size = size;
     cluster.servers = std::move(*servers);
@@ -172,7 +172,7 @@ std::string fewest(const std::vector<double>& reached) {
 Result<void> efficiency(const Scratch& scratch, Table& table, Terminal& progress, int rounds) {
   const Apart apart;
   auto started = start(scratch, apart);
-  if (!started) return tl::unexpected(started.error());
+  if (!started) return std::unexpected(started.error());
   std::vector<Cluster>& clusters = *started;
   std::this_thread::sleep_for(1s);
   for (Cluster& cluster : clusters) {
@@ -185,7 +185,7 @@ Result<void> efficiency(const Scratch& scratch, Table& table, Terminal& progress
   const auto measure = [&](uint64_t keys, int open, Figures& into) -> Result<void> {
     for (size_t i = 0; i < clusters.size(); ++i) {
       auto found = per_cpu_second(clusters[i], keys, open);
-      if (!found) return tl::unexpected(found.error());
+      if (!found) return std::unexpected(found.error());
       into[i].push_back(*found);
     }
     return {};

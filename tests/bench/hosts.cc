@@ -21,13 +21,13 @@ double milliseconds_since_then(std::chrono::steady_clock::time_point then) {
 }
 
 // Prints the median time of each action. Returns whether cutting the network took no longer than its goal.
-tl::expected<bool, std::string> time_faults(RealHosts& hosts, int rounds, bench::Table& table) {
+std::expected<bool, std::string> time_faults(RealHosts& hosts, int rounds, bench::Table& table) {
   using Id = nemesis::FaultEvent::Action;
   constexpr double kCutGoal = 50;  // ms
   std::vector<std::string> nodes;
   for (const Host& host : hosts.hosts()) {
     nodes.push_back(host.name);
-    if (auto started = hosts.start(host.name, {"sleep", "3600"}); !started) return tl::unexpected(started.error());
+    if (auto started = hosts.start(host.name, {"sleep", "3600"}); !started) return std::unexpected(started.error());
   }
   nemesis::FaultEvent cut = nemesis::event_of({}, Id::kPartition);
   cut.cuts = nemesis::halves(nodes).cuts;
@@ -36,10 +36,10 @@ tl::expected<bool, std::string> time_faults(RealHosts& hosts, int rounds, bench:
                                                    nemesis::event_of({}, Id::kResume, {"n1"})};
   std::map<Id, std::vector<double>> times;
   for (int round = 0; round < rounds; ++round) {
-    if (Signals::interrupted()) return tl::unexpected(std::string("interrupted"));
+    if (Signals::interrupted()) return std::unexpected(std::string("interrupted"));
     for (const nemesis::FaultEvent& event : events) {
       const auto began = std::chrono::steady_clock::now();
-      if (const auto applied = hosts.apply(event); !applied) return tl::unexpected(applied.error());
+      if (const auto applied = hosts.apply(event); !applied) return std::unexpected(applied.error());
       times[event.action].push_back(milliseconds_since_then(began));
     }
   }

@@ -26,11 +26,11 @@ using Clock = std::chrono::steady_clock;
 constexpr auto kTimeout = std::chrono::seconds(2);
 constexpr auto kLate = std::chrono::milliseconds(10);
 
-tl::unexpected<std::string> failure(const char* what) {
-  return tl::unexpected(fmt::format("{}: {}", what, strerror(errno)));
+std::unexpected<std::string> failure(const char* what) {
+  return std::unexpected(fmt::format("{}: {}", what, strerror(errno)));
 }
 
-tl::expected<int, std::string> connect_to(int port, bool blocking) {
+std::expected<int, std::string> connect_to(int port, bool blocking) {
   const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   sockaddr_in address{};
   address.sin_family = AF_INET;
@@ -69,10 +69,10 @@ class Load {
   Load(const Load&) = delete;
   Load& operator=(const Load&) = delete;
 
-  tl::expected<LoadResult, std::string> run() {
+  std::expected<LoadResult, std::string> run() {
     for (int i = 0; i < plan_.connections; ++i) {
       auto fd = connect_to(plan_.ports[static_cast<size_t>(i) % plan_.ports.size()], false);
-      if (!fd) return tl::unexpected(fd.error());
+      if (!fd) return std::unexpected(fd.error());
       connections_.emplace_back();
       connections_.back().fd = *fd;
     }
@@ -86,7 +86,7 @@ class Load {
         last_ = now;
       }
       if (over && (open_ == 0 || now - last_ > kTimeout)) break;
-      if (auto moved = move(); !moved) return tl::unexpected(moved.error());
+      if (auto moved = move(); !moved) return std::unexpected(moved.error());
     }
     std::sort(result_.ok_us.begin(), result_.ok_us.end());
     std::sort(result_.busy_us.begin(), result_.busy_us.end());
@@ -143,7 +143,7 @@ class Load {
     ++open_;
   }
 
-  tl::expected<void, std::string> move() {
+  std::expected<void, std::string> move() {
     polls_.clear();
     for (const Connection& c : connections_) {
       const bool unsent = c.written < c.out.size();
@@ -166,7 +166,7 @@ class Load {
       }
       if ((polls_[i].revents & (POLLIN | POLLHUP | POLLERR)) == 0) continue;
       const ssize_t count = recv(c.fd, buffer_, sizeof buffer_, 0);
-      if (count == 0) return tl::unexpected<std::string>("the node closed a connection");
+      if (count == 0) return std::unexpected<std::string>("the node closed a connection");
       if (count < 0 && errno != EAGAIN) return failure("cannot receive");
       if (count > 0) take(c, {buffer_, static_cast<size_t>(count)});
     }
@@ -219,11 +219,11 @@ double quantile(const std::vector<float>& sorted, double share) {
   return static_cast<double>(sorted[static_cast<size_t>(share * static_cast<double>(sorted.size() - 1))]);
 }
 
-tl::expected<LoadResult, std::string> run_load(const LoadPlan& plan) { return std::make_unique<Load>(plan)->run(); }
+std::expected<LoadResult, std::string> run_load(const LoadPlan& plan) { return std::make_unique<Load>(plan)->run(); }
 
-tl::expected<std::string, std::string> ask_once(int port, const std::vector<std::string>& words) {
+std::expected<std::string, std::string> ask_once(int port, const std::vector<std::string>& words) {
   auto fd = connect_to(port, true);
-  if (!fd) return tl::unexpected(fd.error());
+  if (!fd) return std::unexpected(fd.error());
   std::string request;
   append_request(request, words);
   std::string reply;
@@ -239,7 +239,7 @@ tl::expected<std::string, std::string> ask_once(int port, const std::vector<std:
     whole = !next || next->has_value();
   }
   close(*fd);
-  if (reply.empty()) return tl::unexpected<std::string>("no reply");
+  if (reply.empty()) return std::unexpected<std::string>("no reply");
   return reply;
 }
 

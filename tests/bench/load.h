@@ -4,8 +4,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 namespace harness {
@@ -46,10 +46,10 @@ struct LoadResult {
 double quantile(const std::vector<float>& sorted, double share);
 
 // Runs the load, then waits up to two seconds for late answers. It is an error if a connection fails.
-tl::expected<LoadResult, std::string> run_load(const LoadPlan& plan);
+std::expected<LoadResult, std::string> run_load(const LoadPlan& plan);
 
 // Sends one command on a new connection, and returns the raw reply.
-tl::expected<std::string, std::string> ask_once(int port, const std::vector<std::string>& words);
+std::expected<std::string, std::string> ask_once(int port, const std::vector<std::string>& words);
 
 // Sends all commands on a new connection without waiting, then reads their replies. Returns how many got an error or
 // no reply.

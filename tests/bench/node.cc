@@ -45,9 +45,9 @@ Result<double> throughput(const Scratch& scratch, Table& table, Terminal& progre
       lmdb{"three nodes, LMDB", {}, {}}, stored{"three nodes, a Redis under each", {}, {}};
   const auto run = [&](Series& series, const Result<Servers>& servers, int pipeline, int requests,
                        int keys = 100'000) -> Result<void> {
-    if (!servers) return tl::unexpected(servers.error());
+    if (!servers) return std::unexpected(servers.error());
     auto rates = redis_benchmark(scratch, *servers, pipeline, requests, keys);
-    if (!rates) return tl::unexpected(rates.error());
+    if (!rates) return std::unexpected(rates.error());
     series.add(*rates);
     return {};
   };
@@ -58,29 +58,29 @@ Result<double> throughput(const Scratch& scratch, Table& table, Terminal& progre
     constexpr int kPipelined = 600'000;
     {
       const auto server = redis(scratch, false);
-      if (auto done = run(redis1, server, 1, kPlain); !done) return tl::unexpected(done.error());
-      if (auto done = run(redis16, server, 16, kPipelined); !done) return tl::unexpected(done.error());
+      if (auto done = run(redis1, server, 1, kPlain); !done) return std::unexpected(done.error());
+      if (auto done = run(redis16, server, 16, kPipelined); !done) return std::unexpected(done.error());
     }
     {
       const auto server = redis(scratch, true);
-      if (auto done = run(synced, server, 1, kPlain / 2); !done) return tl::unexpected(done.error());
+      if (auto done = run(synced, server, 1, kPlain / 2); !done) return std::unexpected(done.error());
     }
     {
       const auto cluster = nodes(scratch, Storage::kMemory);
-      if (!cluster) return tl::unexpected(cluster.error());
+      if (!cluster) return std::unexpected(cluster.error());
       const auto sent = [&](const char* what) { return sum_of(*cluster, what); };
       const double cpu = cluster->cpu(), sent_messages = sent("messages_sent"), sent_bytes = sent("message_bytes_sent");
-      if (auto done = run(memory1, cluster, 1, kPlain); !done) return tl::unexpected(done.error());
+      if (auto done = run(memory1, cluster, 1, kPlain); !done) return std::unexpected(done.error());
       cpu_us = (cluster->cpu() - cpu) * 1e6 / (2 * kPlain);
       messages = (sent("messages_sent") - sent_messages) / (2 * kPlain);
       bytes = (sent("message_bytes_sent") - sent_bytes) / (2 * kPlain);
-      if (auto done = run(memory16, cluster, 16, kPipelined); !done) return tl::unexpected(done.error());
-      if (auto done = run(hot16, cluster, 16, kPlain, 1); !done) return tl::unexpected(done.error());
+      if (auto done = run(memory16, cluster, 16, kPipelined); !done) return std::unexpected(done.error());
+      if (auto done = run(hot16, cluster, 16, kPlain, 1); !done) return std::unexpected(done.error());
     }
     if (auto done = run(lmdb, nodes(scratch, Storage::kLmdb), 1, kPlain / 2); !done)
-      return tl::unexpected(done.error());
+      return std::unexpected(done.error());
     if (auto done = run(stored, nodes(scratch, Storage::kRedis), 1, kPlain / 2); !done) {
-      return tl::unexpected(done.error());
+      return std::unexpected(done.error());
     }
   }
   for (const Series& series : {redis1, redis16, synced, memory1, memory16, hot16, lmdb, stored}) print(table, series);
@@ -98,7 +98,7 @@ Result<double> throughput(const Scratch& scratch, Table& table, Terminal& progre
 
 Result<void> at_half(const Scratch& scratch, Table& table, double saturation) {
   auto cluster = nodes(scratch, Storage::kMemory);
-  if (!cluster) return tl::unexpected(cluster.error());
+  if (!cluster) return std::unexpected(cluster.error());
   const double before = cluster->memory();
   LoadPlan plan;
   plan.ports = cluster->ports;
@@ -107,7 +107,7 @@ Result<void> at_half(const Scratch& scratch, Table& table, double saturation) {
   table.line("memory a key and copy, values of 100 bytes", fmt::format("{:.0f} bytes", a_key));
   plan.rate = saturation / 2;
   auto measured = run_load(plan);
-  if (!measured) return tl::unexpected(measured.error());
+  if (!measured) return std::unexpected(measured.error());
   table.line("at half of saturation, operations a second", rounded_with_commas(measured->per_second()),
              fmt::format("asked for {}", rounded_with_commas(plan.rate)));
   table.line("  p50", fmt::format("{:.2f} ms", quantile(measured->ok_us, 0.5) / 1000));
@@ -130,9 +130,9 @@ Result<double> per_cpu_second(const Scratch& scratch, const Servers& cluster) {
       run_program({"redis-benchmark", "--cluster", "-p", std::to_string(cluster.ports[0]), "-t", "set,get", "-n",
                    std::to_string(kRequests), "-c", std::to_string(clients), "-r", "100000", "-d", "100", "--csv"},
                   scratch.path() / "log");
-  if (!finished) return tl::unexpected(finished.error());
+  if (!finished) return std::unexpected(finished.error());
   if (finished->output.find("\"GET\",") == std::string::npos) {
-    return tl::unexpected<std::string>("redis-benchmark --cluster gave no rates: " + finished->output);
+    return std::unexpected<std::string>("redis-benchmark --cluster gave no rates: " + finished->output);
   }
   return 2 * kRequests / (cluster.cpu() - before);
 }
@@ -145,19 +145,19 @@ Result<void> scaling(const Scratch& scratch, Table& table, Terminal& progress, i
     progress.print_line(fmt::format("{} and {} nodes, round {} of {}", kNodes, kMany, round, rounds));
     {
       const auto cluster = nodes(scratch, Storage::kMemory);
-      if (!cluster) return tl::unexpected(cluster.error());
+      if (!cluster) return std::unexpected(cluster.error());
       const auto measured = per_cpu_second(scratch, *cluster);
-      if (!measured) return tl::unexpected(measured.error());
+      if (!measured) return std::unexpected(measured.error());
       few.push_back(*measured);
     }
     const auto cluster = nodes(scratch, Storage::kMemory, kMany);
-    if (!cluster) return tl::unexpected(cluster.error());
+    if (!cluster) return std::unexpected(cluster.error());
     std::this_thread::sleep_for(1s);
     const double before = cluster->cpu();
     std::this_thread::sleep_for(kIdle);
     idle.push_back((cluster->cpu() - before) / std::chrono::duration<double>(kIdle).count() / kMany);
     const auto measured = per_cpu_second(scratch, *cluster);
-    if (!measured) return tl::unexpected(measured.error());
+    if (!measured) return std::unexpected(measured.error());
     many.push_back(*measured);
   }
   table.line("operations a second of processor time, 3 nodes", rounded_with_commas(median(few)), "not pipelined");
@@ -174,7 +174,7 @@ Result<void> start_with_keys(const Scratch& scratch, Table& table, uint64_t keys
   const std::string data = (scratch.path() / "million").string();
   {
     auto alone = nodes(scratch, Storage::kLmdb, 1, data);
-    if (!alone) return tl::unexpected(alone.error());
+    if (!alone) return std::unexpected(alone.error());
     LoadPlan plan;
     plan.ports = alone->ports;
     plan.keys = keys;
@@ -182,10 +182,10 @@ Result<void> start_with_keys(const Scratch& scratch, Table& table, uint64_t keys
   }
   const auto began = Clock::now();
   auto alone = nodes(scratch, Storage::kLmdb, 1, data);
-  if (!alone) return tl::unexpected(alone.error());
+  if (!alone) return std::unexpected(alone.error());
   const double took = std::chrono::duration<double>(Clock::now() - began).count();
   const double records = stats_of(alone->ports[0])["records"];
-  if (records != static_cast<double>(keys)) return tl::unexpected(fmt::format("{} records are there", records));
+  if (records != static_cast<double>(keys)) return std::unexpected(fmt::format("{} records are there", records));
   table.line(fmt::format("start with {} keys in LMDB", rounded_with_commas(static_cast<double>(keys))),
              fmt::format("{:.2f} s", took), took <= 3 ? "goal ≤ 3 s  reached" : "goal ≤ 3 s  missed");
   return {};
@@ -224,7 +224,7 @@ int bench_node(const BenchFlags& flags) {
   } else {
     const auto saturation = bench::throughput(scratch, table, progress, flags.rounds.value_or(bench::kRounds));
     done = saturation ? bench::at_half(scratch, table, *saturation)
-                      : bench::Result<void>(tl::unexpected(saturation.error()));
+                      : bench::Result<void>(std::unexpected(saturation.error()));
     if (done) done = bench::scaling(scratch, table, progress, flags.rounds.value_or(bench::kRounds));
     if (done) done = bench::costs(scratch, table);
   }

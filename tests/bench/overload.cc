@@ -15,15 +15,15 @@ Result<void> overload(const Scratch& scratch, Table& table, Terminal& progress, 
   apart.on_nodes_side();
   auto cluster = nodes(scratch, Storage::kMemory, kNodes, "", true);
   apart.on_clients_side();
-  if (!cluster) return tl::unexpected(cluster.error());
+  if (!cluster) return std::unexpected(cluster.error());
   progress.print_line(apart.describe());
   LoadPlan plan;
   plan.ports = cluster->ports;
   plan.pipeline = 16;
-  if (auto filled = fill(plan); !filled) return tl::unexpected(filled.error());
+  if (auto filled = fill(plan); !filled) return std::unexpected(filled.error());
   double cpu = cluster->cpu();
   auto full = run_load(plan);
-  if (!full) return tl::unexpected(full.error());
+  if (!full) return std::unexpected(full.error());
   const double a_cpu_second = static_cast<double>(full->ok) / (cluster->cpu() - cpu);
   const double saturation = full->per_second();
   table.line("saturation, operations a second", rounded_with_commas(saturation),
@@ -36,7 +36,7 @@ Result<void> overload(const Scratch& scratch, Table& table, Terminal& progress, 
       fmt::format("{} operations a second for {} s", rounded_with_commas(plan.rate), length.count() / 1000));
   cpu = cluster->cpu();
   auto flood = run_load(plan);
-  if (!flood) return tl::unexpected(flood.error());
+  if (!flood) return std::unexpected(flood.error());
   cpu = cluster->cpu() - cpu;
   table.goal("at three times that: done, to saturation", flood->per_second() / saturation, 0.8);
   const auto all = static_cast<double>(flood->ok + flood->busy + flood->errors);
@@ -60,7 +60,7 @@ Result<void> overload(const Scratch& scratch, Table& table, Terminal& progress, 
   double calm = 0;
   for (plan.length = 200ms; calm == 0 && Clock::now() - over < 10s;) {
     auto after = run_load(plan);
-    if (!after) return tl::unexpected(after.error());
+    if (!after) return std::unexpected(after.error());
     const bool well = after->busy == 0 && after->errors == 0 && quantile(after->ok_us, 0.99) < 10'000;
     if (well) calm = std::chrono::duration<double>(Clock::now() - over).count();
   }

@@ -5,10 +5,10 @@
 #include <fmt/ranges.h>
 
 #include <chrono>
+#include <expected>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/command.h"
@@ -31,14 +31,14 @@ inline void forget_own_run(const Scratch& scratch) {
   std::filesystem::remove_all(own_store(scratch), ignored);
 }
 
-inline tl::expected<OwnRun, std::string> own_run(const Scratch& scratch, const std::vector<std::string>& flags) {
+inline std::expected<OwnRun, std::string> own_run(const Scratch& scratch, const std::vector<std::string>& flags) {
   std::vector<std::string> argv = {this_program().string(), "run", "--json", "--store", own_store(scratch).string()};
   argv.insert(argv.end(), flags.begin(), flags.end());
   auto finished = run_program(argv, scratch.path() / "log");
-  if (!finished) return tl::unexpected(finished.error());
+  if (!finished) return std::unexpected(finished.error());
   OwnRun run{nlohmann::json::parse(finished->output, nullptr, false), finished->exit_code, finished->began};
   if (run.results.is_object() && run.results.contains("run")) return run;
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("harness run {} ended with {} and no results", fmt::join(flags, " "), run.exit_code));
 }
 

@@ -50,7 +50,7 @@ class Repair {
       if (std::exchange(stored, now) != now || is_busy) changed = Clock::now();
       if (Clock::now() - changed > 2s) return changed;
     }
-    return tl::unexpected<std::string>("the nodes did not converge within ten minutes");
+    return std::unexpected<std::string>("the nodes did not converge within ten minutes");
   }
 
   Result<void> measure(const Absence& absence, Table& table) {
@@ -69,7 +69,7 @@ class Repair {
     const auto began = Clock::now();
     if (auto done = start(third); !done) return done;
     const auto ended = await_quiet();
-    if (!ended) return tl::unexpected(ended.error());
+    if (!ended) return std::unexpected(ended.error());
     const double ratio = (sum_of(cluster_, "message_bytes_sent") - before) / lacking;
     table.line(absence.name, fmt::format("{:.2f} times", ratio),
                fmt::format("of {:.1f} MB, in {:.1f} s; goal ≤ {}  {}", lacking / 1e6,
@@ -81,7 +81,7 @@ class Repair {
  private:
   Result<void> start(const std::vector<std::string>& argv) {
     auto server = start_server(argv, scratch_.path() / "nodes.log");
-    if (!server) return tl::unexpected(server.error());
+    if (!server) return std::unexpected(server.error());
     cluster_.processes.push_back(std::move(*server));
     return {};
   }
@@ -94,7 +94,7 @@ class Repair {
       command.insert(command.end(), {"--hints", "off"});
       if (auto done = start(command); !done) return done;
     }
-    return await_quiet().map([](Clock::time_point) {});
+    return await_quiet().transform([](Clock::time_point) {});
   }
 
   const Scratch& scratch_;
@@ -106,10 +106,10 @@ class Repair {
 
 Result<void> repair(const Scratch& scratch, Table& table, Terminal& progress, uint64_t keys) {
   auto cluster = nodes(scratch, Storage::kLmdb);
-  if (!cluster) return tl::unexpected(cluster.error());
+  if (!cluster) return std::unexpected(cluster.error());
   Repair bench(scratch, std::move(*cluster), keys);
   progress.print_line(fmt::format("writing {} keys", rounded_with_commas(static_cast<double>(keys))));
-  Result<void> done = bench.write(keys, kNodes).and_then([&] { return bench.await_quiet().map([](auto) {}); });
+  Result<void> done = bench.write(keys, kNodes).and_then([&] { return bench.await_quiet().transform([](auto) {}); });
   for (const Absence& absence : kAbsences) {
     if (done) done = bench.measure(absence, table);
   }

@@ -44,20 +44,20 @@ RunSettings speed_settings(const System& system, uint64_t seed) {
   return settings;
 }
 
-tl::expected<void, std::string> bench_speed(const System& system, int rounds, Terminal& terminal) {
+std::expected<void, std::string> bench_speed(const System& system, int rounds, Terminal& terminal) {
   std::vector<double> events;
   std::vector<double> ratios;
   for (int round = 1; round <= rounds; ++round) {
     const RunSettings settings = speed_settings(system, static_cast<uint64_t>(round));
-    if (auto valid = validate(settings, system); !valid) return tl::unexpected(valid.error());
-    tl::expected<Played, RunError> played;
+    if (auto valid = validate(settings, system); !valid) return std::unexpected(valid.error());
+    std::expected<Played, RunError> played;
     const Spent spent = spent_on([&] { played = play(settings, system); });
-    if (!played) return tl::unexpected(played.error().message);
+    if (!played) return std::unexpected(played.error().message);
     const double took = spent.cpu_seconds;
     events.push_back(static_cast<double>(played->events) / took);
     ratios.push_back(seconds(played->virtual_time) / took);
     for (const FailureClass& failure : played->failures) {
-      return tl::unexpected(fmt::format("the clean node fails as {} with seed {}", to_text(failure), round));
+      return std::unexpected(fmt::format("the clean node fails as {} with seed {}", to_text(failure), round));
     }
   }
   const auto row = [&terminal](const char* what, std::vector<double> values, double goal) {

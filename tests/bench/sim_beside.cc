@@ -17,24 +17,24 @@ namespace harness {
 
 namespace {
 
-using SimSpeed = tl::expected<double, std::string>;  // virtual time over real time
+using SimSpeed = std::expected<double, std::string>;  // virtual time over real time
 
-tl::expected<Finished, std::string> run_to_success(const std::vector<std::string>& argv, const Scratch& scratch) {
+std::expected<Finished, std::string> run_to_success(const std::vector<std::string>& argv, const Scratch& scratch) {
   auto finished = run_program(argv, scratch.path() / "errors");
   if (!finished || finished->exit_code == 0) return finished;
-  return tl::unexpected(fmt::format("{} ended with exit code {}", fmt::join(argv, " "), finished->exit_code));
+  return std::unexpected(fmt::format("{} ended with exit code {}", fmt::join(argv, " "), finished->exit_code));
 }
 
 SimSpeed speed_in_memory(const std::string& program, int /*seed*/) {
   const auto finished = run_to_success({program, "bench", "sim", "--speed", "--rounds", "3"}, Scratch());
-  if (!finished) return tl::unexpected(finished.error());
+  if (!finished) return std::unexpected(finished.error());
   constexpr std::string_view kRow = "virtual time over real time";
   std::string text = finished->output;
   std::erase(text, ',');
   const size_t row = text.find(kRow);
   const double speed = row == std::string::npos ? 0 : std::strtod(text.c_str() + row + kRow.size(), nullptr);
   if (speed > 0) return speed;
-  return tl::unexpected(fmt::format("{} is no harness: its `bench sim --speed` prints no speed", program));
+  return std::unexpected(fmt::format("{} is no harness: its `bench sim --speed` prints no speed", program));
 }
 
 SimSpeed speed_of_a_whole_run(const std::string& program, int seed) {
@@ -46,7 +46,7 @@ SimSpeed speed_of_a_whole_run(const std::string& program, int seed) {
       {program, "run", "--sim", "--workload", "cart", "--nemesis", kNemeses, "--time-limit",
        fmt::format("{:.0f}s", kLength.count()), "--seed", std::to_string(seed), "--store", scratch.path() / "store"},
       scratch);
-  if (!finished) return tl::unexpected(finished.error());
+  if (!finished) return std::unexpected(finished.error());
   return kLength / (std::chrono::steady_clock::now() - finished->began);
 }
 

@@ -137,8 +137,8 @@ std::optional<std::string> objection(const SlaRun& sla, const BenchFlags& flags,
 
 // Returns the kinds of faults to measure: those named by --nemesis or, by default, all that can be injected into a real
 // cluster.
-tl::expected<Words, std::string> nemeses_of(const BenchFlags& flags, const System& system) {
-  if (auto wrong = objection({}, flags, system)) return tl::unexpected(*wrong);
+std::expected<Words, std::string> nemeses_of(const BenchFlags& flags, const System& system) {
+  if (auto wrong = objection({}, flags, system)) return std::unexpected(*wrong);
   Words names;
   if (flags.nemeses.empty()) {
     for (const nemesis::Nemesis& info : nemesis::all_nemeses()) {
@@ -147,7 +147,7 @@ tl::expected<Words, std::string> nemeses_of(const BenchFlags& flags, const Syste
     return names;
   }
   for (const std::string& name : flags.nemeses) {
-    if (auto wrong = objection({.nemesis = name}, flags, system)) return tl::unexpected(*wrong);
+    if (auto wrong = objection({.nemesis = name}, flags, system)) return std::unexpected(*wrong);
   }
   return flags.nemeses;
 }

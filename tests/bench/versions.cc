@@ -36,13 +36,13 @@ Result<void> take_turns(const Scratch& scratch, const ComparedLoad& load, const 
                         std::vector<BothRates>& turns) {
   const Result<Servers> clusters[] = {nodes(scratch, load.storage),
                                       nodes(scratch, load.storage, kNodes, "", false, other)};
-  if (!clusters[0]) return tl::unexpected(clusters[0].error());
-  if (!clusters[1]) return tl::unexpected(fmt::format("{}: {}", other, clusters[1].error()));
+  if (!clusters[0]) return std::unexpected(clusters[0].error());
+  if (!clusters[1]) return std::unexpected(fmt::format("{}: {}", other, clusters[1].error()));
   for (size_t turn = 0; turn < kTurns; ++turn) {
     BothRates& both = turns.emplace_back();
     for (const size_t version : {turn % 2, 1 - turn % 2}) {
       const auto rates = redis_benchmark(scratch, *clusters[version], load.pipeline, load.requests, load.keys);
-      if (!rates) return tl::unexpected(rates.error());
+      if (!rates) return std::unexpected(rates.error());
       both[version] = *rates;
     }
   }

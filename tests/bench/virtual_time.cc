@@ -29,7 +29,7 @@ struct PlayCost {
   double processor_seconds = 0;  // used by the harness and the nodes together
 };
 
-tl::expected<PlayCost, std::string> cost_of_play(const std::string& program, const std::string& time_limit) {
+std::expected<PlayCost, std::string> cost_of_play(const std::string& program, const std::string& time_limit) {
   const auto system = make_maelstrom();
   const auto settings = settings_of({{"target", "maelstrom"},
                                      {"bin", shell_quoted(program)},
@@ -40,24 +40,24 @@ tl::expected<PlayCost, std::string> cost_of_play(const std::string& program, con
                                      {"seed", "1"},
                                      {"sim", ""}},
                                     *system);
-  if (!settings) return tl::unexpected(settings.error());
+  if (!settings) return std::unexpected(settings.error());
   const double before = processor_seconds_of_children();
-  tl::expected<Played, RunError> played;
+  std::expected<Played, RunError> played;
   const Spent own = spent_on([&] { played = play(*settings, *system); });
-  if (!played) return tl::unexpected(played.error().message);
-  if (played->judgement.verdict != checkers::Verdict::kValid) return tl::unexpected(program + " is not valid");
+  if (!played) return std::unexpected(played.error().message);
+  if (played->judgement.verdict != checkers::Verdict::kValid) return std::unexpected(program + " is not valid");
   return PlayCost{std::chrono::duration<double>(played->virtual_time).count(),
                   own.cpu_seconds + processor_seconds_of_children() - before};
 }
 
 // Measures the speed of one gossiping program. To exclude its start-up, the figures of a short run are subtracted from
 // those of a long run.
-tl::expected<bool, std::string> measure_gossiper(const Gossiper& gossiper, int rounds, bench::Table& table) {
+std::expected<bool, std::string> measure_gossiper(const Gossiper& gossiper, int rounds, bench::Table& table) {
   std::vector<double> speeds, starts;
   for (int round = 0; round < rounds; ++round) {
     const auto brief = cost_of_play(gossiper.program, "2s");
     const auto whole = brief ? cost_of_play(gossiper.program, "62s") : brief;
-    if (!whole) return tl::unexpected(whole.error());
+    if (!whole) return std::unexpected(whole.error());
     speeds.push_back((whole->virtual_seconds - brief->virtual_seconds) /
                      (whole->processor_seconds - brief->processor_seconds));
     starts.push_back(brief->processor_seconds);
@@ -69,15 +69,15 @@ tl::expected<bool, std::string> measure_gossiper(const Gossiper& gossiper, int r
   return reached;
 }
 
-tl::expected<bool, std::string> measure_search(const std::string& program, const Scratch& scratch,
-                                               bench::Table& table) {
+std::expected<bool, std::string> measure_search(const std::string& program, const Scratch& scratch,
+                                                bench::Table& table) {
   constexpr double kGoalSeconds = 60;
   const double before = processor_seconds_of_children();
   const auto finished = run_program(
       {this_program(), "fuzz", "--target", "maelstrom", "--bin", shell_quoted(program), "--workload", "broadcast",
        "--nemesis", "partition", "--seed", "1", "--runs", "100", "--shrink-time", "0s", "--store", scratch.path()},
       scratch.path() / "log");
-  if (!finished || finished->exit_code != 0) return tl::unexpected(std::string("the search of the node in Go failed"));
+  if (!finished || finished->exit_code != 0) return std::unexpected(std::string("the search of the node in Go failed"));
   const double seconds = processor_seconds_of_children() - before;
   table.line("processor time of a search of 100 seeds, in Go", fmt::format("{:.0f} s", seconds),
              fmt::format("goal ≤ {} s  {}", kGoalSeconds, seconds <= kGoalSeconds ? "reached" : "missed"));
@@ -85,11 +85,11 @@ tl::expected<bool, std::string> measure_search(const std::string& program, const
 }
 
 // Simulated and real runs take turns.
-tl::expected<bool, std::string> measure_busy_node(const std::string& source, int rounds, const Scratch& scratch,
-                                                  bench::Table& table) {
+std::expected<bool, std::string> measure_busy_node(const std::string& source, int rounds, const Scratch& scratch,
+                                                   bench::Table& table) {
   const std::string program = scratch.path() / "echo";
   const auto built = run_program({"go", "build", "-o", program, source}, scratch.path() / "log");
-  if (!built || built->exit_code != 0) return tl::unexpected("cannot build " + source);
+  if (!built || built->exit_code != 0) return std::unexpected("cannot build " + source);
   std::vector<double> simulated, real;
   for (int turn = 0; turn < 2 * rounds; ++turn) {
     std::vector<std::string> command =
@@ -99,7 +99,7 @@ tl::expected<bool, std::string> measure_busy_node(const std::string& source, int
     if (turn % 2 == 0) command.emplace_back("--sim");
     const double before = processor_seconds_of_children();
     const auto finished = run_program(command, scratch.path() / "log");
-    if (!finished || finished->exit_code != 0) return tl::unexpected(command_of(command) + " failed");
+    if (!finished || finished->exit_code != 0) return std::unexpected(command_of(command) + " failed");
     (turn % 2 == 0 ? simulated : real).push_back(processor_seconds_of_children() - before);
   }
   const double ratio = bench::median(simulated) / bench::median(real);

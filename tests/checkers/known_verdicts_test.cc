@@ -34,7 +34,7 @@ std::vector<Known> known() {
   return all;
 }
 
-tl::expected<History, ReadError> read(const std::string& file) {
+std::expected<History, ReadError> read(const std::string& file) {
   const std::string folder = file.starts_with("synthetic/") ? UNPACKED_DIR : CORPUS_DIR;
   std::ifstream in(folder + "/" + file, std::ios::binary);
   return read_history(in);

@@ -18,7 +18,7 @@ inline void require(bool holds, const char* what, const std::string& seen) {
   std::abort();
 }
 
-inline tl::expected<checkers::History, checkers::ReadError> read(const std::string& text, const std::string& format) {
+inline std::expected<checkers::History, checkers::ReadError> read(const std::string& text, const std::string& format) {
   std::istringstream in(text);
   return checkers::read_history(in, {.format = format});
 }

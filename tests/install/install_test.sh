@@ -111,7 +111,6 @@ fetching() {
   rm -rf "$project"
   mkdir -p "$origin" "$project"
   [[ -z $(type -P ccache) ]] || export CMAKE_CXX_COMPILER_LAUNCHER=ccache
-  export CXX=${CXX:-$(type -P clang++-19)} # sooner done than g++
   cp -r "$tree"/{CMakeLists.txt,cmake,checkers,harness} "$origin/"
   git -C "$origin" init --quiet --initial-branch main
   git -C "$origin" add .

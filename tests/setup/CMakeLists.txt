@@ -28,7 +28,7 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/arm64_test.sh ${CMAKE_SOURCE_DIR} $<TARGET_FILE:harness>)
   set_tests_properties(${name} PROPERTIES LABELS "long;compilers" TIMEOUT 3600 SKIP_RETURN_CODE 77 PROCESSORS 2)
 
-  set(builds Sanitizers Threads Fuzzers Gcc NewestGcc)
+  set(builds Sanitizers Threads Fuzzers Clang Conda)
   set(parts sanitizers sanitizers sanitizers compilers compilers)
   foreach(build part IN ZIP_LISTS builds parts)
     add_test(NAME Builds.${build} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/builds_test.sh ${build})

@@ -26,11 +26,12 @@ case ${1:-} in
     needs clang++-22
     FUZZ_SEED=1 tests/fuzz/run.sh 20
     ;;
-  Gcc)
-    build_preset gcc programs
-    makes_the_same_runs gcc
+  Clang)
+    needs clang++-22
+    build_preset clang programs
+    makes_the_same_runs clang
     ;;
-  NewestGcc) # as an ordinary CMake project, with the newest g++, fmt and CMake of conda-forge, and glibc 2.34
+  Conda) # as an ordinary CMake project, with the newest libraries of conda-forge, and glibc 2.34
     needs micromamba
     tools=$root/build/newest-tools
     rm -rf "$tools" build/newest
@@ -40,5 +41,5 @@ case ${1:-} in
     cmake --build build/newest --parallel "$(nproc)"
     makes_the_same_runs newest
     ;;
-  *) say "usage: $program Sanitizers|Threads|Fuzzers|Gcc|NewestGcc" && exit 254 ;;
+  *) say "usage: $program Sanitizers|Threads|Fuzzers|Clang|Conda" && exit 254 ;;
 esac

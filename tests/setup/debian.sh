@@ -4,8 +4,13 @@
 # CTest reports exit code 77 as skipped.
 cannot() { printf 'not tried: %s\n' "$*" && exit 77; }
 
-# Makes clang ignore -O2, which halves the time of a build. It is for tests of the steps that lead to a build.
-skip_optimisation() { export CCC_OVERRIDE_OPTIONS='#O0'; }
+# add_micromamba FOLDER: gives the Debian in FOLDER this machine's micromamba, and what that needs to reach conda-forge.
+add_micromamba() {
+  [[ $(type -P micromamba) ]] || cannot "there is no micromamba"
+  install "$(type -P micromamba)" "$1/usr/local/bin/"
+  install -D -m 644 /etc/ssl/certs/ca-certificates.crt "$1/etc/ssl/certs/ca-certificates.crt"
+  cp /etc/hosts "$1/etc/"
+}
 
 # Sets `mirror` to the one from which this machine gets its own packages.
 find_mirror() {
@@ -60,6 +65,7 @@ build_image() {
       RUN) in_debian "$folder" "cd $workdir; sh -c ${rest@Q}" ;;
       WORKDIR) workdir=$rest && mkdir -p "$folder$workdir" ;;
       COPY) # the contents of a folder, or files into a folder
+        [[ $rest != --from=*micromamba* ]] || { add_micromamba "$folder" && continue; }
         read -r from to <<<"$rest"
         [[ $to == /* ]] || to=$workdir/$to
         [[ ! -d $context/$from ]] || from+=/.

@@ -14,7 +14,7 @@ folder=$(mktemp -d "${TMPDIR:-/var/tmp}/debian-XXXXXX")
 trap 'rm -rf --one-file-system "$folder"' EXIT
 builder=$folder/builder
 make_debian "$suite" "$builder"
-skip_optimisation
+add_micromamba "$builder"
 
 mkdir "$builder/dynamocs"
 tar -C "$tree" --exclude=./build --exclude=./store --exclude=./.git -c . | tar -C "$builder/dynamocs" -x

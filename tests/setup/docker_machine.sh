@@ -14,7 +14,7 @@ tree=$(readlink -f "${0%/*}/../..") suite=$1 folder=$2 root=$2/root PATH=$PATH:/
 find_mirror
 
 # Compiling in an emulated machine is too slow. So compilers are left out, and libraries take the place of their headers.
-mapfile -t wanted < <(awk '($1 == "run" || $1 == "lab") && $2 !~ /^(clang|lld|cmake|ninja|pkg-config|g\+\+)/ {print $2}' \
+mapfile -t wanted < <(awk '($1 == "run" || $1 == "lab") && $2 !~ /^(binutils|lld|ninja|pkg-config)/ {print $2}' \
   "$tree/cmake/debian-packages.txt")
 packages=$({
   printf '%s\n' "${wanted[@]}"

@@ -12,7 +12,6 @@ folder=$(mktemp -d "${TMPDIR:-/var/tmp}/dockerfile-XXXXXX")
 trap 'rm -rf --one-file-system "$folder"' EXIT
 root=$folder/root clone=$folder/clone
 make_debian bookworm "$root"
-skip_optimisation
 
 mkdir "$clone"
 tar -C "$tree" --anchored --exclude-from <(sed 's|^|./|' "$tree/.dockerignore") -c . | tar -C "$clone" -x

@@ -34,5 +34,8 @@ mkdir -p "$user/dynamocs/tests/checkers"
 cp -r "$tree/docs" "$user/dynamocs/"
 cp -r "$tree/tests/install" "$user/dynamocs/tests/"
 cp -r "$tree/tests/checkers/histories" "$user/dynamocs/tests/checkers/"
-in_debian "$user" "apt-get install --yes --no-install-recommends /packages/libdynamocs-dev_*.deb g++ cmake ninja-build
+add_micromamba "$user"
+cp "$tree/cmake/toolchain.sh" "$user/"
+in_debian "$user" "apt-get install --yes --no-install-recommends /packages/libdynamocs-dev_*.deb libc6-dev ninja-build
+  /toolchain.sh /usr/local
   /dynamocs/tests/install/install_test.sh ACMakeProjectFindsTheCheckers /dynamocs /tmp"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests the set-up steps of bin/harness and bin/test on a fake machine. Its copy of the repository has little more than
-# those scripts. On its PATH, dpkg-query, apt-get, sudo, id, cmake and ctest are fakes that log their calls.
+# those scripts. On its PATH, dpkg-query, apt-get, sudo, id, g++, cmake and ctest are fakes that log their calls.
 #
 #   setup_test.sh --list   prints the names of the tests
 #   setup_test.sh NAME     runs one; exits 0 if it passes
@@ -16,7 +16,7 @@ make_machine() {
   tree=$machine/tree calls=$machine/calls fakes=$machine/fakes
   mkdir -p "$tree"/{node,checkers,workloads,nemesis,harness,lab/program,tests/bench,cmake} "$fakes" "$machine/home" "$machine/usr/sbin"
   cp -r "$source_root/bin" "$tree/"
-  cp "$source_root"/cmake/{setup.sh,without_services.sh,progress.py,debian-packages.txt} "$tree/cmake/"
+  cp "$source_root"/cmake/{setup.sh,toolchain.sh,without_services.sh,progress.py,debian-packages.txt} "$tree/cmake/"
   touch "$tree"/{CMakeLists.txt,CMakePresets.json} "$tree/node/ring.cc" "$calls"
   touch "$machine/missing" # packages that are not installed, one per line
   export machine calls HOME=$machine/home PATH=$fakes:$PATH FAKE_UID=0 FAKE_SUDO=allowed DPKG_ROOT=$machine
@@ -44,7 +44,11 @@ FAKE
   fake id <<'FAKE'
 [[ $1 == -u ]] && echo "$FAKE_UID" || echo somebody
 FAKE
+  fake g++ <<'FAKE'
+echo "${FAKE_GCC:-16}"
+FAKE
   fake cmake <<'FAKE'
+[[ $1 != --version ]] || exec echo "cmake version ${FAKE_CMAKE:-4.4.0}"
 echo "cmake talks"
 case $1 in
   --preset) touch build/release/build.ninja ;;
@@ -154,22 +158,29 @@ TheAgentIsBuiltForTheFirstRunOnOtherMachines() {
   expect_no_call "cmake"
 }
 
-TheLabsCompilerIsInstalledWithTheLab() {
-  echo g++ >"$machine/missing"
+WhatOnlyTheLabNeedsIsInstalledWithTheLab() {
+  echo unzip >"$machine/missing"
   run "$tree/bin/harness" run
   expect_no_call "apt-get"
   run "$tree/bin/harness" lab
-  expect_err "missing Debian packages: g++"
+  expect_err "missing Debian packages: unzip"
 }
 
-ClangIsUsedUnlessCxxNamesAnotherCompiler() {
-  fake clang++-19 </dev/null
-  echo "printenv CXX | sed 's/^/compiler /' >>'$calls'" >>"$fakes/cmake"
-  run env -u CXX "$tree/bin/harness"
-  expect_call "compiler $fakes/clang++-19"
-  rm -r "$tree/build"
-  run env CXX=g++ "$tree/bin/harness"
-  expect_call "compiler g++"
+AnOlderCompilerOrCMakeIsReplacedFromConda() {
+  local version
+  fake micromamba <<<'exit 1'
+  for version in FAKE_GCC=15 FAKE_GCC=9.5.0 FAKE_CMAKE=3.31.6 FAKE_CMAKE=4.3.9; do
+    : >"$calls"
+    run env "$version" "$tree/bin/harness"
+    expect_status 255
+    expect_err "install GCC 16 and CMake 4.4, or micromamba"
+    grep -q "^micromamba create .*$tree/build/toolchain.* gxx_impl_linux-.*=16" "$calls" || fail "no compiler was fetched"
+    expect_no_call "cmake --build"
+  done
+  : >"$calls"
+  run env FAKE_GCC=17 FAKE_CMAKE=4.10.1 "$tree/bin/harness"
+  expect_out "program"
+  expect_no_call "micromamba"
 }
 
 AfterAnEditAnOlderLabIsNotRun() {
@@ -205,7 +216,7 @@ ItWorksFromAnyDirectoryAndThroughASymlink() {
 }
 
 OnlyTheProgramWritesOnStandardOutput() {
-  echo cmake >"$machine/missing"
+  echo ninja-build >"$machine/missing"
   run "$tree/bin/harness" --json
   expect_out "program --json"
   expect_err "cmake talks"
@@ -252,14 +263,14 @@ printf '%s: #deps 1\n    %s\n\n' "$3" "$machine/usr/${3##*/}.h"
 FAKE
   build_once
   mkdir -p "$folder/precompiled.dir"
-  for name in kept replaced; do touch "$machine/usr/$name.pch.h" "$folder/precompiled.dir/$name.pch"; done
-  until [[ $(find "$machine/usr/replaced.pch.h" -cnewer "$folder/precompiled.dir/replaced.pch") ]]; do
-    touch -d 2020-01-01 "$machine/usr/replaced.pch.h"
+  for name in kept replaced; do touch "$machine/usr/$name.gch.h" "$folder/precompiled.dir/$name.gch"; done
+  until [[ $(find "$machine/usr/replaced.gch.h" -cnewer "$folder/precompiled.dir/replaced.gch") ]]; do
+    touch -d 2020-01-01 "$machine/usr/replaced.gch.h"
   done
   edit node/ring.cc
   run "$tree/bin/harness"
   expect_status 7
-  [[ $(ls "$folder/precompiled.dir") == kept.pch ]] || fail "these are left: $(ls "$folder/precompiled.dir")"
+  [[ $(ls "$folder/precompiled.dir") == kept.gch ]] || fail "these are left: $(ls "$folder/precompiled.dir")"
 }
 
 AMovedTreeIsConfiguredAfresh() {
@@ -368,18 +379,18 @@ AnOrdinaryUserInstallsWithSudo() {
 }
 
 WithoutRootAndSudoTheCommandIsTold() {
-  printf '%s\n' iptables cmake >"$machine/missing"
+  printf '%s\n' iptables ninja-build >"$machine/missing"
   FAKE_UID=1000 FAKE_SUDO=denied PATH=$fakes:/usr/bin:/bin run "$tree/bin/harness"
   expect_status 255
   expect_out ""
-  expect_err "run this as root, then try again: apt-get install cmake iptables"
+  expect_err "run this as root, then try again: apt-get install ninja-build iptables"
   expect_no_call "apt-get"
 }
 
 WhatAptPrintsIsShownOnlyIfItFails() {
   echo iptables >"$machine/missing"
   [[ $("$tree/bin/harness" 2>&1) != *"apt-get talks"* ]] || fail "the output of apt-get was shown"
-  echo g++ >"$machine/missing"
+  echo unzip >"$machine/missing"
   fake apt-get <<<'echo "apt-get talks" && exit 100'
   run "$tree/bin/harness" lab
   expect_status 255
@@ -387,7 +398,7 @@ WhatAptPrintsIsShownOnlyIfItFails() {
 }
 
 WithoutRootTheLibrariesComeFromCondaOnce() {
-  echo cmake >"$machine/missing"
+  echo ninja-build >"$machine/missing"
   fake micromamba <<'FAKE'
 mkdir -p "$6/bin"
 FAKE

@@ -15,11 +15,8 @@ folder=$(mktemp -d "${TMPDIR:-/var/tmp}/debian-XXXXXX")
 trap 'rm -rf --one-file-system "$folder"' EXIT
 machine=$folder/machine
 make_debian bookworm "$machine"
-skip_optimisation
 in_debian "$machine" 'apt-get install --yes --no-install-recommends iproute2 iptables >/dev/null; useradd --create-home student'
-install "$(type -P micromamba)" "$machine/usr/local/bin/"
-install -D -m 644 /etc/ssl/certs/ca-certificates.crt "$machine/etc/ssl/certs/ca-certificates.crt"
-cp /etc/hosts "$machine/etc/"
+add_micromamba "$machine"
 mkdir "$machine/home/student/dynamocs"
 tar -C "$tree" --exclude=./build --exclude=./store --exclude=./.git -c . | tar -C "$machine/home/student/dynamocs" -x
 

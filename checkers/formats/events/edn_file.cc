@@ -7,7 +7,7 @@
 
 namespace checkers {
 
-tl::expected<void, ReadError> EdnFile::read_operation(EdnReader& reader) {
+std::expected<void, ReadError> EdnFile::read_operation(EdnReader& reader) {
   const ReadError start = reader.error("");
   const EdnReader at_start = reader;
   Value time = reader.time_before_map();
@@ -21,13 +21,13 @@ tl::expected<void, ReadError> EdnFile::read_operation(EdnReader& reader) {
     reader = at_map;
     const auto form = reader.read();
     malformed_ = !form;
-    if (!form) return tl::unexpected(form.error());
+    if (!form) return std::unexpected(form.error());
     const bool tagged = form->notation() != nullptr && form->notation()->kind == Notation::Kind::kTag;
     const Value& map = tagged ? form->notation()->plain : *form;  // as in #jepsen.history.Op{…}
     added = map.is_map() ? add(map, time, start.line)
-                         : tl::unexpected(fmt::format("expected the map of an operation, found {}", to_json(map)));
+                         : std::unexpected(fmt::format("expected the map of an operation, found {}", to_json(map)));
   }
-  if (!*added) return tl::unexpected(ReadError{start.line, start.column, added->error()});
+  if (!*added) return std::unexpected(ReadError{start.line, start.column, added->error()});
   return {};
 }
 
@@ -40,21 +40,21 @@ bool EdnFile::enter(EdnReader& reader) {
   return around_ != Around::kBegin && around_ != Around::kEnd;
 }
 
-tl::expected<bool, ReadError> EdnFile::read_next(EdnReader& reader) {
+std::expected<bool, ReadError> EdnFile::read_next(EdnReader& reader) {
   const char next = reader.peek();
   if (next == '\0' && reader.at_end()) return true;
-  if (around_ == Around::kEnd) return tl::unexpected(reader.error("expected the end of the file after the history"));
+  if (around_ == Around::kEnd) return std::unexpected(reader.error("expected the end of the file after the history"));
   if (around_ == Around::kBegin) {
     enter(reader);
   } else if ((around_ == Around::kVector && reader.skip(']')) || (around_ == Around::kList && reader.skip(')'))) {
     around_ = Around::kEnd;
   } else if (auto done = read_operation(reader); !done) {
-    return tl::unexpected(done.error());
+    return std::unexpected(done.error());
   }
   return false;
 }
 
-tl::expected<void, ReadError> EdnFile::read_text(EdnReader& reader, bool last, bool ends_line) {
+std::expected<void, ReadError> EdnFile::read_text(EdnReader& reader, bool last, bool ends_line) {
   for (;;) {
     const EdnReader before = reader;
     malformed_ = false;
@@ -63,7 +63,7 @@ tl::expected<void, ReadError> EdnFile::read_text(EdnReader& reader, bool last, b
       note_broken_off(all.error().line);
       return {};
     }
-    if (!all && (last || !reader.at_end())) return tl::unexpected(all.error());
+    if (!all && (last || !reader.at_end())) return std::unexpected(all.error());
     if (!all) reader = before;  // the operation continues in the next block
     if (!all || *all) return {};
   }

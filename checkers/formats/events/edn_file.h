@@ -4,10 +4,10 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 #include "checkers/formats/syntax/edn.h"
 #include "checkers/formats/syntax/text_input.h"
@@ -24,7 +24,7 @@ class EdnFile {
   std::optional<ReadError> read(TextInput& in);
 
  protected:
-  using Added = tl::expected<void, std::string>;
+  using Added = std::expected<void, std::string>;
 
   // Takes the operation that begins on `line`. `time` stood in front of its map, or is null.
   virtual Added add(const Value& map, const Value& time, int64_t line) = 0;
@@ -56,12 +56,12 @@ class EdnFile {
 
   // Reads all complete operations, and leaves `reader` at the first incomplete operation. `last` says that no more text
   // follows. `ends_line` says that the text ends in a newline.
-  tl::expected<void, ReadError> read_text(EdnReader& reader, bool last, bool ends_line);
+  std::expected<void, ReadError> read_text(EdnReader& reader, bool last, bool ends_line);
   // Consumes the opening bracket of the history, if there is one. Returns true if operations may follow.
   bool enter(EdnReader& reader);
   // Reads the next operation, or the bracket that opens or closes the history. Returns true at the end of the text.
-  tl::expected<bool, ReadError> read_next(EdnReader& reader);
-  tl::expected<void, ReadError> read_operation(EdnReader& reader);
+  std::expected<bool, ReadError> read_next(EdnReader& reader);
+  std::expected<void, ReadError> read_operation(EdnReader& reader);
 
   Around around_ = Around::kBegin;
   bool malformed_ = false;  // the last form was not valid EDN

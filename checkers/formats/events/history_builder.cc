@@ -212,7 +212,7 @@ std::optional<std::string> HistoryBuilder::complete(Event& event) {
   return std::nullopt;
 }
 
-tl::expected<PackedHistory, ReadError> HistoryBuilder::finish() {
+std::expected<PackedHistory, ReadError> HistoryBuilder::finish() {
   if (timed_ > 0 && time_field_ != kWrittenTime) time_field_.clear();
   LineTimes times{time_field_, !time_field_.empty() || untimed_ == 0, 1, ""};
   if (backwards_ > 0) {
@@ -227,7 +227,7 @@ tl::expected<PackedHistory, ReadError> HistoryBuilder::finish() {
   }
   if (!names_.empty()) {
     if (highest_process_ > std::numeric_limits<int64_t>::max() - static_cast<int64_t>(names_.size()) - 1)
-      return tl::unexpected(
+      return std::unexpected(
           ReadError{1, 1,
                     fmt::format("process number {} is too large: no numbers are left for the named processes",
                                 highest_process_)});

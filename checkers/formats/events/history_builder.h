@@ -3,11 +3,11 @@
 // select events and fields (event_flags.h), and then splits the keys (keys.h).
 #pragma once
 
+#include <expected>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/formats/events/event_flags.h"
@@ -67,7 +67,7 @@ class HistoryBuilder {
   size_t events() const { return events_; }
 
   // Call after the last event. Returns the history, or an error.
-  tl::expected<PackedHistory, ReadError> finish();
+  std::expected<PackedHistory, ReadError> finish();
 
   int64_t broken_off = 0;  // the line of note_broken_off()
   History history;         // the history so far; its `events` hold only the events of the nemesis

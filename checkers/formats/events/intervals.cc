@@ -151,9 +151,9 @@ bool may_occur_twice(const Stamp& stamp) {
   });
 }
 
-tl::expected<PackedHistory, ReadError> history_of(std::deque<Interval> intervals, long double unit,
-                                                  HistoryBuilder& builder, const Reading& how,
-                                                  std::vector<EventOrigin>* origins) {
+std::expected<PackedHistory, ReadError> history_of(std::deque<Interval> intervals, long double unit,
+                                                   HistoryBuilder& builder, const Reading& how,
+                                                   std::vector<EventOrigin>* origins) {
   std::vector<EventOrigin> moments = in_order_of_time(intervals);
   // Reports show the time since the test began, so a clock that has run for more than a day is set back.
   const long double first = moments.empty() ? 0 : intervals[moments[0].interval].start;
@@ -163,7 +163,7 @@ tl::expected<PackedHistory, ReadError> history_of(std::deque<Interval> intervals
   for (const auto& [i, ends] : moments) {
     Interval& interval = intervals[i];
     const long double at = ends ? interval.end : interval.start;
-    if (!progress.advance()) return tl::unexpected(ReadError{interval.line, 1, "interrupted while it was read"});
+    if (!progress.advance()) return std::unexpected(ReadError{interval.line, 1, "interrupted while it was read"});
 
     Event event;
     if (ends) {
@@ -179,7 +179,7 @@ tl::expected<PackedHistory, ReadError> history_of(std::deque<Interval> intervals
     event.index = HistoryBuilder::kMissing;
     event.time = Nanos(std::llrint(std::min((at - zero) * unit, 9e18L)));
     if (auto reason = builder.add(std::move(event), interval.line))
-      return tl::unexpected(ReadError{interval.line, 1, std::move(*reason)});
+      return std::unexpected(ReadError{interval.line, 1, std::move(*reason)});
   }
   if (origins != nullptr) *origins = std::move(moments);
   if (spare.overlaps > 0) {

@@ -45,8 +45,8 @@ struct EventOrigin {
 
 // Adds the events to `builder` in order of time, and finishes it. Operations that touch are concurrent. `unit` is the
 // nanoseconds in a unit of time, and matters only for reports. `origins` gets an entry for each event.
-tl::expected<PackedHistory, ReadError> history_of(std::deque<Interval> intervals, long double unit,
-                                                  HistoryBuilder& builder, const Reading& how,
-                                                  std::vector<EventOrigin>* origins = nullptr);
+std::expected<PackedHistory, ReadError> history_of(std::deque<Interval> intervals, long double unit,
+                                                   HistoryBuilder& builder, const Reading& how,
+                                                   std::vector<EventOrigin>* origins = nullptr);
 
 }  // namespace checkers

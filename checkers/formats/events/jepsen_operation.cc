@@ -155,33 +155,33 @@ std::optional<int64_t> process_number(std::string_view name) {
   return digits && parsed.ec == std::errc() ? std::optional(number) : std::nullopt;
 }
 
-tl::expected<void, std::string> set_process(Event& event, Value&& written) {
+std::expected<void, std::string> set_process(Event& event, Value&& written) {
   // Knossos takes any value for a process, and some recorders set up their data as process -1.
   const bool is_negative = written.is_int() && written.integer() < 0;
   const std::string name = is_negative ? std::to_string(written.integer()) : written.string();
   const auto number = written.is_int() && !is_negative ? std::optional(written.integer()) : process_number(name);
   if (name.empty() && !number)
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format(":process must be an integer, :nemesis or a name, found {}", shown_as_edn(written)));
   event.process = number.value_or(HistoryBuilder::kNamedProcess);
   if (!number) event.fields.set("process", name);
   return {};
 }
 
-tl::expected<void, std::string> set_type(Event& event, Value&& written) {
+std::expected<void, std::string> set_type(Event& event, Value&& written) {
   const auto type = event_type(written.string());
   if (!type)
-    return tl::unexpected(fmt::format(":type must be :invoke, :ok, :fail or :info, found {}", shown_as_edn(written)));
+    return std::unexpected(fmt::format(":type must be :invoke, :ok, :fail or :info, found {}", shown_as_edn(written)));
   event.type = *type;
   return {};
 }
 
-tl::expected<void, std::string> set_f(Event& event, Value&& written) {
+std::expected<void, std::string> set_f(Event& event, Value&& written) {
   event.f = written.is_string() ? written.string() : written.is_null() ? "" : shown_as_edn(written);
   return {};
 }
 
-tl::expected<void, std::string> set_value(Event& event, Value&& written) {
+std::expected<void, std::string> set_value(Event& event, Value&& written) {
   event.value = std::move(written);
   return {};
 }

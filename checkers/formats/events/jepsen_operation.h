@@ -2,10 +2,10 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 #include "checkers/history.h"
 
@@ -18,11 +18,11 @@ std::optional<int64_t> process_number(std::string_view name);
 
 // `:process` is a non-negative integer, :nemesis, or a name. A name stays in Event::fields until HistoryBuilder assigns
 // it a numeric id (see HistoryBuilder::kNamedProcess).
-tl::expected<void, std::string> set_process(Event& event, Value&& written);
-tl::expected<void, std::string> set_type(Event& event, Value&& written);
+std::expected<void, std::string> set_process(Event& event, Value&& written);
+std::expected<void, std::string> set_type(Event& event, Value&& written);
 // `:f` is usually a keyword. Any other value is stored as its EDN text, and nil as an empty string.
-tl::expected<void, std::string> set_f(Event& event, Value&& written);
-tl::expected<void, std::string> set_value(Event& event, Value&& written);
+std::expected<void, std::string> set_f(Event& event, Value&& written);
+std::expected<void, std::string> set_value(Event& event, Value&& written);
 
 inline Value edn_keyword(const std::string& name) { return Notation{Notation::Kind::kKeyword, {}, Value(name), {}}; }
 

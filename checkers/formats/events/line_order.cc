@@ -97,7 +97,7 @@ class LineSurvey {
   double typical_ = 0;
 };
 
-tl::expected<PackedHistory, ReadError> ordered_by_times(PackedHistory packed, const LineTimes& times) {
+std::expected<PackedHistory, ReadError> ordered_by_times(PackedHistory packed, const LineTimes& times) {
   std::deque<Interval> intervals;
   const auto begin = [&](Event& event) -> Interval& {
     Interval& interval = intervals.emplace_back();
@@ -139,7 +139,7 @@ std::string time_field_of(const Event& event) {
   return "";
 }
 
-tl::expected<PackedHistory, ReadError> settle_order(PackedHistory packed, const LineTimes& times) {
+std::expected<PackedHistory, ReadError> settle_order(PackedHistory packed, const LineTimes& times) {
   const LineSurvey survey(packed, times);
   const bool joined = survey.has_seam || !survey.interleaved || survey.written_afterwards;
   if (!survey.disagrees || (!joined && !survey.lags)) {
@@ -147,16 +147,16 @@ tl::expected<PackedHistory, ReadError> settle_order(PackedHistory packed, const 
     return packed;
   }
   if (survey.in_repeated_hour)
-    return tl::unexpected(ReadError{
+    return std::unexpected(ReadError{
         times.line, 1, fmt::format("{}; or leave them out if the order of the lines is right", kRepeatedHour)});
   if (joined && times.complete && !survey.goes_back) return ordered_by_times(std::move(packed), times);
   const std::string why = !times.complete    ? "some lines have no time"
                           : survey.goes_back ? fmt::format("time runs backwards within process {}", *survey.goes_back)
                                              : "either the clocks differ or lines were written late";
-  return tl::unexpected(ReadError{times.line, 1,
-                                  fmt::format("the times contradict the order of the lines, and {}: sort the lines if "
-                                              "the times are right, or leave out the times if the order is right",
-                                              why)});
+  return std::unexpected(ReadError{times.line, 1,
+                                   fmt::format("the times contradict the order of the lines, and {}: sort the lines if "
+                                               "the times are right, or leave out the times if the order is right",
+                                               why)});
 }
 
 }  // namespace checkers

@@ -20,6 +20,6 @@ struct LineTimes {
 };
 
 // Returns the history as it is, or ordered by its times, or refuses it.
-tl::expected<PackedHistory, ReadError> settle_order(PackedHistory packed, const LineTimes& times);
+std::expected<PackedHistory, ReadError> settle_order(PackedHistory packed, const LineTimes& times);
 
 }  // namespace checkers

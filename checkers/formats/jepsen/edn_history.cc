@@ -97,7 +97,7 @@ EdnFile::Added EdnHistory::set(std::string_view name, Value value) {
 }
 
 EdnFile::Added EdnHistory::add(const Value& map, const Value& time, int64_t line) {
-  if (map.map().size() > kMaxFieldsOfOperation) return tl::unexpected(too_many_fields());
+  if (map.map().size() > kMaxFieldsOfOperation) return std::unexpected(too_many_fields());
   begin(event_);
   has_ = 0;
   for (const auto& [name, value] : map.map()) {
@@ -123,11 +123,11 @@ EdnFile::Added EdnHistory::add_event(const Value& time, int64_t line) {
     if (without_processes_) has_ |= EdnField::kProcess;
   }
   for (const auto& [field, name] : {std::pair(EdnField::kType, ":type"), std::pair(EdnField::kProcess, ":process")}) {
-    if ((has_ & field) == 0) return tl::unexpected(fmt::format("the operation has no {}", name));
+    if ((has_ & field) == 0) return std::unexpected(fmt::format("the operation has no {}", name));
   }
   if (how_.format == "kv" && (has_ & EdnField::kKey) == 0 && event_.process != kNemesisProcess)
-    return tl::unexpected(std::string("the operation has no :key"));
-  if (auto reason = builder_.add(std::move(event_), line)) return tl::unexpected(std::move(*reason));
+    return std::unexpected(std::string("the operation has no :key"));
+  if (auto reason = builder_.add(std::move(event_), line)) return std::unexpected(std::move(*reason));
   return {};
 }
 

@@ -26,12 +26,13 @@ EdnField::Name EdnField::of(std::string_view name) {
   }
 }
 
-tl::expected<void, std::string> set_field(Event& event, EdnField::Name field, std::string_view name, Value&& value) {
+std::expected<void, std::string> set_field(Event& event, EdnField::Name field, std::string_view name, Value&& value) {
   switch (field) {
     case EdnField::kIndex:
     case EdnField::kTime:
       if (value.is_null()) return {};
-      if (!value.is_int()) return tl::unexpected(fmt::format(":{} must be an integer, found {}", name, to_json(value)));
+      if (!value.is_int())
+        return std::unexpected(fmt::format(":{} must be an integer, found {}", name, to_json(value)));
       if (field == EdnField::kIndex) {
         event.index = value.integer();
       } else {

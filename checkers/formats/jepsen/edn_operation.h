@@ -1,9 +1,9 @@
 // Parses one operation of a Jepsen EDN history directly into an Event.
 #pragma once
 
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/formats/syntax/edn.h"
@@ -22,7 +22,7 @@ struct EdnField {
 // Resets `event` before an operation is read into it.
 void begin(Event& event);
 // Sets any field except the key. Returns an error if `value` is not valid for that field.
-tl::expected<void, std::string> set_field(Event& event, EdnField::Name field, std::string_view name, Value&& value);
+std::expected<void, std::string> set_field(Event& event, EdnField::Name field, std::string_view name, Value&& value);
 
 // The fast path for nearly all operations: a map whose keys are distinct keywords.
 class PlainOperation {

@@ -52,15 +52,15 @@ Value exported_test(const PackedHistory& packed) {
 }
 
 // Builds a history without events from the map in test.edn or in :test.
-tl::expected<History, std::string> records_of(const Value& written) {
+std::expected<History, std::string> records_of(const Value& written) {
   History history;
   Value test = as_in_json(written);
   if (!test["workload"].is_string())
-    return tl::unexpected(std::string("expected the map of a test, with its :workload"));
+    return std::unexpected(std::string("expected the map of a test, with its :workload"));
   test.set("type", "test");
-  if (auto bad = add_record(history, test, true)) return tl::unexpected(bad->reason);
+  if (auto bad = add_record(history, test, true)) return std::unexpected(bad->reason);
   for (const Value& record : test["records"].list()) {
-    if (auto bad = add_record(history, record, false)) return tl::unexpected(bad->reason);
+    if (auto bad = add_record(history, record, false)) return std::unexpected(bad->reason);
   }
   return history;
 }
@@ -130,7 +130,7 @@ bool is_exported_run(const PackedHistory& packed) {
          (mode == "sloppy" || mode == "strict" || mode == "lin");
 }
 
-tl::expected<Lacks, ReadError> restore_run(PackedHistory& packed, std::string_view test_edn) {
+std::expected<Lacks, ReadError> restore_run(PackedHistory& packed, std::string_view test_edn) {
   std::optional<History> run;
   Lacks lacks = Lacks::kSettings;
   if (auto inside = records_of(exported_test(packed))) {
@@ -139,9 +139,9 @@ tl::expected<Lacks, ReadError> restore_run(PackedHistory& packed, std::string_vi
   }
   if (!test_edn.empty()) {
     const auto written = EdnReader(test_edn).read();
-    if (!written) return tl::unexpected(written.error());
+    if (!written) return std::unexpected(written.error());
     auto beside = records_of(*written);
-    if (!beside) return tl::unexpected(ReadError{1, 1, clipped(beside.error())});
+    if (!beside) return std::unexpected(ReadError{1, 1, clipped(beside.error())});
     const bool has_records = (*written)["records"].is_list();
     // Ignore test.edn if it belongs to a different run than history.edn.
     if (!run || (has_records && to_line(run->test) == to_line(beside->test))) {

@@ -5,10 +5,10 @@
 // tools.
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 #include "checkers/history.h"
 #include "checkers/history_file.h"
@@ -34,7 +34,7 @@ enum class Lacks {
 
 // Turns an exported run back into its original history, as far as possible. `test_edn` is the text of test.edn, or
 // empty. If no settings are found, the result is a plain Jepsen history. An error always refers to test.edn.
-tl::expected<Lacks, ReadError> restore_run(PackedHistory& packed, std::string_view test_edn);
+std::expected<Lacks, ReadError> restore_run(PackedHistory& packed, std::string_view test_edn);
 
 // Turns an exported run into a plain Jepsen history, without the run's settings and guarantees.
 void forget_run(PackedHistory& packed);

@@ -126,17 +126,17 @@ void find_roles(CsvHeader& header, const GivenReading& given) {
 }
 
 // Reads all log lines once, because any of them may name another column.
-tl::expected<CsvHeader, ReadError> header_of_log_lines(std::string_view text, const GivenReading& given) {
+std::expected<CsvHeader, ReadError> header_of_log_lines(std::string_view text, const GivenReading& given) {
   CsvCursor log{.text = text, .separator = ' ', .names = given.columns, .plain_columns = given.columns.size()};
   CsvHeader header{log};
   bool has_last_column = false;
   while (!log.text.empty()) {
     if (std::string why = log.next_log_line(); !why.empty())
-      return tl::unexpected(ReadError{log.line, 1, std::move(why)});
+      return std::unexpected(ReadError{log.line, 1, std::move(why)});
     has_last_column |= !log.cells[log.plain_columns - 1].empty();
   }
   if (!has_last_column)
-    return tl::unexpected(ReadError{
+    return std::unexpected(ReadError{
         1, 1, fmt::format("--columns names {} columns, but this row has another number of cells", log.plain_columns)});
   header.below.cells = header.below.names = log.names;
   for (const std::string& name : log.names) header.row.emplace_back(name, Value());

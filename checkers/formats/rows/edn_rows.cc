@@ -14,10 +14,10 @@ class EdnRows final : public EdnFile {
  private:
   Added add(const Value& map, const Value& time, int64_t line) override {
     const auto row = parse_json(to_json(map));  // this turns keywords into strings
-    if (!row) return tl::unexpected("the operation cannot be read as a row: " + to_json(map));
+    if (!row) return std::unexpected("the operation cannot be read as a row: " + to_json(map));
     if (!time.is_null()) table_.add("time", time);
     for (const auto& [name, value] : row->map()) table_.add(name, value);
-    if (table_.is_too_wide()) return tl::unexpected(too_many_fields());
+    if (table_.is_too_wide()) return std::unexpected(too_many_fields());
     table_.end_row(line);
     return {};
   }

@@ -441,13 +441,13 @@ std::string RowFields::operation(const RowTable::Row& row) const {
   return name.map().size() == 1 ? name.map()[0].first : text_of_cell(name);
 }
 
-tl::expected<RowFields, std::string> guess_fields(const RowTable& table, const GivenReading& given) {
+std::expected<RowFields, std::string> guess_fields(const RowTable& table, const GivenReading& given) {
   FieldGuess guess(table, given);
   const std::string missing = guess.take_given();
   if (missing.empty()) return guess.guess();
   std::vector<std::string_view> paths;
   for (const RowTable::Column& column : table.columns()) paths.push_back(column.path);
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("no row has the field \"{}\": the available fields are {}", missing, fmt::join(paths, ", ")));
 }
 

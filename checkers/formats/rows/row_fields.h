@@ -2,8 +2,8 @@
 #pragma once
 
 #include <array>
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/formats/events/reading_flags.h"
@@ -27,7 +27,7 @@ class RowFields {
 };
 
 // Fails if `given` names a field that no row has.
-tl::expected<RowFields, std::string> guess_fields(const RowTable& table, const GivenReading& given);
+std::expected<RowFields, std::string> guess_fields(const RowTable& table, const GivenReading& given);
 // The same from the names in a header. Column i has names[i], if they all differ.
 RowFields guess_fields(const std::vector<std::string>& names, const GivenReading& given);
 

@@ -173,12 +173,12 @@ class RowInterpreter {
         how_(how),
         builder_(HistoryBuilder::Clock::kOne) {}
 
-  tl::expected<PackedHistory, RowError> read() {
-    if (auto error = find_pairs()) return tl::unexpected(std::move(*error));
+  std::expected<PackedHistory, RowError> read() {
+    if (auto error = find_pairs()) return std::unexpected(std::move(*error));
     name_operations(account_);
-    if (auto error = read_operations()) return tl::unexpected(std::move(*error));
-    if (auto error = split_keys()) return tl::unexpected(std::move(*error));
-    if (auto error = why_reads_cannot_match_writes()) return tl::unexpected(std::move(*error));
+    if (auto error = read_operations()) return std::unexpected(std::move(*error));
+    if (auto error = split_keys()) return std::unexpected(std::move(*error));
+    if (auto error = why_reads_cannot_match_writes()) return std::unexpected(std::move(*error));
     if (!named_.empty()) number_names();
     if (table_.broken_off > 0) builder_.note_broken_off(table_.broken_off);
     account_.broken_off = table_.broken_off;
@@ -186,12 +186,12 @@ class RowInterpreter {
       if (table_.column_at(path) == RowTable::kTop) builder_.history.notes.push_back(note_on_missing_field(path));
     }
     long double unit = 1;
-    if (auto error = read_times(account_, intervals_, unit)) return tl::unexpected(std::move(*error));
+    if (auto error = read_times(account_, intervals_, unit)) return std::unexpected(std::move(*error));
     read_values(account_, intervals_, std::move(refusals_));
     account_for_leftovers(account_, left_, intervals_, how_);
     account_.meanings[Meaning::kOk][""] = std::ranges::count(intervals_, EventType::kOk, &Interval::outcome);
     return history_of(std::move(intervals_), unit, builder_, how_, &account_.origins)
-        .map_error([](const ReadError& error) {
+        .transform_error([](const ReadError& error) {
           return RowError{static_cast<size_t>(error.line), error.reason};
         });
   }
@@ -435,9 +435,9 @@ std::string RowAccount::paths(FieldRole role) const {
   return list;
 }
 
-tl::expected<PackedHistory, RowError> read_rows(RowAccount& account, const Reading& how) {
+std::expected<PackedHistory, RowError> read_rows(RowAccount& account, const Reading& how) {
   auto fields = guess_fields(*account.table, account.given);
-  if (!fields) return tl::unexpected(RowError{0, std::move(fields.error())});
+  if (!fields) return std::unexpected(RowError{0, std::move(fields.error())});
   account.fields = std::move(*fields);
   return RowInterpreter(account, how).read();
 }

@@ -42,7 +42,7 @@ struct RowError {
 };
 
 // `account` comes with its table and the user's part of the reading, and gets the rest.
-tl::expected<PackedHistory, RowError> read_rows(RowAccount& account, const Reading& how);
+std::expected<PackedHistory, RowError> read_rows(RowAccount& account, const Reading& how);
 
 bool looks_like_json_rows(std::string_view head);
 // Adds objects that follow one another or stand in arrays, or in one array inside an object.

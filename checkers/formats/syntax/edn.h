@@ -6,10 +6,10 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 #include "checkers/formats/syntax/repeats.h"
 #include "checkers/history_file.h"
@@ -32,7 +32,7 @@ class EdnReader {
   }
   // Consumes `c` if it is next.
   bool skip(char c);
-  tl::expected<Value, ReadError> read();
+  std::expected<Value, ReadError> read();
   // The fast path for integers, nil, true, false, and vectors of these. If the next value is anything else, returns
   // false and consumes nothing.
   bool read_plain(Value& out);
@@ -51,7 +51,7 @@ class EdnReader {
   ReadError error(std::string reason) const;
 
  private:
-  using Read = tl::expected<Value, ReadError>;
+  using Read = std::expected<Value, ReadError>;
 
   char at(size_t offset = 0) const { return next_ + offset < text_.size() ? text_[next_ + offset] : '\0'; }
   void advance();
@@ -68,7 +68,7 @@ class EdnReader {
   Read read_character();
   Read read_dispatch();
   Read read_atom();
-  tl::expected<uint32_t, ReadError> read_hex4();
+  std::expected<uint32_t, ReadError> read_hex4();
 
   std::string_view text_;
   size_t next_ = 0;

@@ -301,7 +301,7 @@ void EdnReader::skip_tag() {
   if (!std::all_of(name.begin(), name.end(), is_symbol_char)) next_ = start;
 }
 
-tl::expected<Value, ReadError> EdnReader::read() { return read_form(); }
+std::expected<Value, ReadError> EdnReader::read() { return read_form(); }
 
 bool EdnReader::read_plain(Value& out) {
   return peek() == '[' ? read_plain_vector(out, kPlainLevels) : read_plain_atom(out);
@@ -360,7 +360,7 @@ std::string_view EdnReader::token() {
 
 EdnReader::Read EdnReader::read_form() {
   if (depth_ > kMaxFormDepth)
-    return tl::unexpected(error(fmt::format("forms are nested deeper than {}", kMaxFormDepth)));
+    return std::unexpected(error(fmt::format("forms are nested deeper than {}", kMaxFormDepth)));
   ++depth_;
   auto value = read_form_here();
   --depth_;
@@ -397,7 +397,7 @@ EdnReader::Read EdnReader::read_form_here() {
     case ')':
     case ']':
     case '}':
-      return tl::unexpected(
+      return std::unexpected(
           error(fmt::format("expected a value, found {}", c == '\0' && !at_end() ? "byte 0x00" : shown(c))));
     default:
       return read_atom();
@@ -408,7 +408,7 @@ EdnReader::Read EdnReader::read_sequence(char close) {
   List list;
   while (!skip(close)) {
     if (peek() == '\0' && next_ >= text_.size())
-      return tl::unexpected(error(fmt::format("expected '{}', found the end of the file", close)));
+      return std::unexpected(error(fmt::format("expected '{}', found the end of the file", close)));
     auto element = read_form();
     if (!element) return element;
     list.push_back(std::move(*element));
@@ -428,7 +428,7 @@ EdnReader::Read EdnReader::read_set() {
   List list;
   for (size_t i = 0; i < sorted.size(); ++i) {
     if (i > 0 && sorted[i].first == sorted[i - 1].first) {
-      return tl::unexpected(
+      return std::unexpected(
           ReadError{start.line, start.column, fmt::format("{} occurs twice in a set", shown(sorted[i].second))});
     }
     list.push_back(std::move(sorted[i].second));
@@ -442,12 +442,12 @@ EdnReader::Read EdnReader::read_map(std::string_view keywords_in) {
   bool plain_keys = true;
   while (!skip('}')) {
     if (peek() == '\0' && next_ >= text_.size())
-      return tl::unexpected(error("expected '}', found the end of the file"));
+      return std::unexpected(error("expected '}', found the end of the file"));
     auto key = read_form();
     if (!key) return key;
     if (is_keyword(*key) && !keywords_in.empty() && key->string().find('/') == std::string::npos)
       key = name(Notation::Kind::kKeyword, fmt::format("{}/{}", keywords_in, key->string()));
-    if (peek() == '}') return tl::unexpected(error(fmt::format("expected the value of {}, found '}}'", shown(*key))));
+    if (peek() == '}') return std::unexpected(error(fmt::format("expected the value of {}, found '}}'", shown(*key))));
     auto value = read_form();
     if (!value) return value;
     plain_keys = plain_keys && is_plain_key(*key);
@@ -455,7 +455,7 @@ EdnReader::Read EdnReader::read_map(std::string_view keywords_in) {
     values.push_back(std::move(*value));
   }
   if (const Value* twice = find_twice(keys))
-    return tl::unexpected(ReadError{start.line, start.column, fmt::format("{} occurs twice in a map", shown(*twice))});
+    return std::unexpected(ReadError{start.line, start.column, fmt::format("{} occurs twice in a map", shown(*twice))});
   Map map;
   map.reserve(keys.size());
   std::set<std::string> texts;
@@ -469,12 +469,12 @@ EdnReader::Read EdnReader::read_map(std::string_view keywords_in) {
   return Value(Notation{Notation::Kind::kMap, {}, Value(std::move(map)), std::move(keys)});
 }
 
-tl::expected<uint32_t, ReadError> EdnReader::read_hex4() {
+std::expected<uint32_t, ReadError> EdnReader::read_hex4() {
   uint32_t code = 0;
   const std::string_view digits = text_.substr(std::min(next_, text_.size()), 4);
   const auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), code, 16);
   if (digits.size() != 4 || parsed.ptr != digits.data() + 4)
-    return tl::unexpected(error("expected four hex digits after \\u"));
+    return std::unexpected(error("expected four hex digits after \\u"));
   next_ += 4;
   return code;
 }
@@ -482,7 +482,7 @@ tl::expected<uint32_t, ReadError> EdnReader::read_hex4() {
 EdnReader::Read EdnReader::read_string() {
   std::string out;
   for (;;) {
-    if (next_ >= text_.size()) return tl::unexpected(error("expected '\"', found the end of the file"));
+    if (next_ >= text_.size()) return std::unexpected(error("expected '\"', found the end of the file"));
     const char c = at();
     if (c == '"') {
       advance();
@@ -519,21 +519,21 @@ EdnReader::Read EdnReader::read_string() {
       case 'u': {
         advance();
         auto code = read_hex4();
-        if (!code) return tl::unexpected(code.error());
+        if (!code) return std::unexpected(code.error());
         if (*code >= 0xD800 && *code < 0xDC00 && at() == '\\' && at(1) == 'u') {  // a surrogate pair, as Java writes it
           next_ += 2;
           auto low = read_hex4();
-          if (!low) return tl::unexpected(low.error());
-          if (*low < 0xDC00 || *low > 0xDFFF) return tl::unexpected(error("half a surrogate pair"));
+          if (!low) return std::unexpected(low.error());
+          if (*low < 0xDC00 || *low > 0xDFFF) return std::unexpected(error("half a surrogate pair"));
           *code = 0x10000 + ((*code - 0xD800) << 10) + (*low - 0xDC00);
         } else if (*code >= 0xD800 && *code < 0xE000) {
-          return tl::unexpected(error("half a surrogate pair"));
+          return std::unexpected(error("half a surrogate pair"));
         }
         append_utf8(out, *code);
         continue;
       }
       default:
-        return tl::unexpected(error(fmt::format("unknown escape: backslash and {}", shown(escaped))));
+        return std::unexpected(error(fmt::format("unknown escape: backslash and {}", shown(escaped))));
     }
     advance();
   }
@@ -561,8 +561,8 @@ EdnReader::Read EdnReader::read_character() {
   const auto first = static_cast<unsigned char>(written.empty() ? 0 : written[0]);
   const size_t length = first < 0x80 ? 1 : first < 0xE0 ? 2 : first < 0xF0 ? 3 : 4;
   if (written.empty() || (character == written && written.size() > length)) {
-    return tl::unexpected(ReadError{start.line, start.column,
-                                    fmt::format("expected a character after the backslash, found {}", written)});
+    return std::unexpected(ReadError{start.line, start.column,
+                                     fmt::format("expected a character after the backslash, found {}", written)});
   }
   // Use one spelling per character, so that `\u0061` equals `\a`.
   std::string shortest = character;
@@ -590,24 +590,26 @@ EdnReader::Read EdnReader::read_dispatch() {
     if (word == "Inf") return Value(std::numeric_limits<double>::infinity());
     if (word == "-Inf") return Value(-std::numeric_limits<double>::infinity());
     if (word == "NaN") return Value(std::numeric_limits<double>::quiet_NaN());
-    return tl::unexpected(error(fmt::format("expected ##Inf, ##-Inf or ##NaN, found ##{}", word)));
+    return std::unexpected(error(fmt::format("expected ##Inf, ##-Inf or ##NaN, found ##{}", word)));
   }
-  if (at() == '_') return tl::unexpected(why_broken_);  // peek() skips every `#_` unless its form is malformed
-  if (at() == ':') {                                    // #:ns{:a 1} is {:ns/a 1}
+  if (at() == '_') return std::unexpected(why_broken_);  // peek() skips every `#_` unless its form is malformed
+  if (at() == ':') {                                     // #:ns{:a 1} is {:ns/a 1}
     advance();
     const std::string_view space = token();
     if (!is_namespace(space))
-      return tl::unexpected(
+      return std::unexpected(
           ReadError{start.line, start.column, fmt::format("expected a namespace after '#:', found {}", space)});
-    if (!skip('{')) return tl::unexpected(error(fmt::format("expected '{{' after #:{}, found {}", space, shown(at()))));
+    if (!skip('{'))
+      return std::unexpected(error(fmt::format("expected '{{' after #:{}, found {}", space, shown(at()))));
     return read_map(space);
   }
   if (!is_letter(at()))
-    return tl::unexpected(error(fmt::format("this is not valid EDN: expected a tag after '#', found {}", shown(at()))));
+    return std::unexpected(
+        error(fmt::format("this is not valid EDN: expected a tag after '#', found {}", shown(at()))));
   const std::string_view tag = token();
   if (!std::all_of(tag.begin(), tag.end(), is_symbol_char))
-    return tl::unexpected(ReadError{start.line, start.column, fmt::format("expected a tag, found #{}", tag)});
-  if (peek() == '\0') return tl::unexpected(error(fmt::format("expected the value of tag #{}", tag)));
+    return std::unexpected(ReadError{start.line, start.column, fmt::format("expected a tag, found #{}", tag)});
+  if (peek() == '\0') return std::unexpected(error(fmt::format("expected the value of tag #{}", tag)));
   auto value = read_form();
   if (!value) return value;
   return Value(Notation{Notation::Kind::kTag, std::string(tag), std::move(*value), {}});
@@ -616,7 +618,7 @@ EdnReader::Read EdnReader::read_dispatch() {
 EdnReader::Read EdnReader::read_atom() {
   const ReadError start = error("");
   const auto wrong = [&](std::string reason) {
-    return tl::unexpected(ReadError{start.line, start.column, std::move(reason)});
+    return std::unexpected(ReadError{start.line, start.column, std::move(reason)});
   };
   std::string_view text = token();
   if (text.empty()) return wrong(fmt::format("expected a value, found {}", shown(at())));

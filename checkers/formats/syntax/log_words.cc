@@ -36,7 +36,7 @@ std::optional<std::string> take_log_word(std::string_view& line) {
 
 }  // namespace
 
-tl::expected<LineWords, std::string> split_log_words(std::string_view line, size_t columns) {
+std::expected<LineWords, std::string> split_log_words(std::string_view line, size_t columns) {
   LineWords words;
   if (line.starts_with("# ")) return words;
   line = line.substr(0, line.find_last_not_of(" \r") + 1);
@@ -44,14 +44,14 @@ tl::expected<LineWords, std::string> split_log_words(std::string_view line, size
     line.remove_prefix(line.find_first_not_of(' '));
     std::string name = take_log_name(line, words.plain.size() == columns);
     auto word = take_log_word(line);
-    if (!word) return tl::unexpected(std::string("a word that begins with a quote must be a string as in JSON"));
+    if (!word) return std::unexpected(std::string("a word that begins with a quote must be a string as in JSON"));
     if (!name.empty()) {
       words.named.emplace_back(std::move(name), std::move(*word));
     } else if (words.plain.size() == columns) {
-      return tl::unexpected(
+      return std::unexpected(
           fmt::format("--columns names {} columns, but this row goes on with \"{}\"", columns, *word));
     } else if (!words.named.empty()) {
-      return tl::unexpected(fmt::format("expected another NAME=VALUE, found \"{}\"", *word));
+      return std::unexpected(fmt::format("expected another NAME=VALUE, found \"{}\"", *word));
     } else {
       words.plain.push_back(std::move(*word));
     }

@@ -1,9 +1,9 @@
 // Splits log lines such as: 7 put "a key" 12 15 value="a" node=n1
 #pragma once
 
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <utility>
 #include <vector>
 
@@ -15,6 +15,6 @@ struct LineWords {
 };
 
 // Refuses a line with more than `columns` plain words. A comment has no words.
-tl::expected<LineWords, std::string> split_log_words(std::string_view line, size_t columns);
+std::expected<LineWords, std::string> split_log_words(std::string_view line, size_t columns);
 
 }  // namespace checkers

@@ -128,17 +128,17 @@ void TextInput::fetch_ahead() {
   if (size() > 0) fill(kBlock);
 }
 
-tl::expected<std::string, std::string> as_utf8(std::string_view bytes) {
+std::expected<std::string, std::string> as_utf8(std::string_view bytes) {
   std::istringstream in{std::string(bytes)};
   TextInput input(in);
   std::string text = input.all();
-  if (!input.failure().empty()) return tl::unexpected(input.failure());
-  if (text.find('\0') != std::string::npos) return tl::unexpected<std::string>(kHasZeroBytes);
+  if (!input.failure().empty()) return std::unexpected(input.failure());
+  if (text.find('\0') != std::string::npos) return std::unexpected<std::string>(kHasZeroBytes);
   const size_t bad = find_no_utf8(text);
   if (bad == std::string::npos) return text;
-  return tl::unexpected(fmt::format("line {}: byte 0x{:02x} is not UTF-8: save the file as UTF-8",
-                                    1 + std::count(text.data(), text.data() + bad, '\n'),
-                                    static_cast<unsigned char>(text[bad])));
+  return std::unexpected(fmt::format("line {}: byte 0x{:02x} is not UTF-8: save the file as UTF-8",
+                                     1 + std::count(text.data(), text.data() + bad, '\n'),
+                                     static_cast<unsigned char>(text[bad])));
 }
 
 }  // namespace checkers

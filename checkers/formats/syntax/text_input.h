@@ -1,11 +1,11 @@
 // The text of a stream, as UTF-8. Used by the readers of histories.
 #pragma once
 
+#include <expected>
 #include <iosfwd>
 #include <memory>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 namespace checkers {
 
@@ -47,7 +47,7 @@ class TextInput {
 };
 
 // Converts a text in memory to UTF-8, as TextInput converts a stream. The error says why the bytes are not text.
-tl::expected<std::string, std::string> as_utf8(std::string_view bytes);
+std::expected<std::string, std::string> as_utf8(std::string_view bytes);
 
 // The reason to refuse bytes that contain a zero.
 inline constexpr const char* kHasZeroBytes =

@@ -80,7 +80,7 @@ Dashboard::Dashboard(Cluster cluster, http::Listener listener)
   timer_.arm(kPublishInterval);
 }
 
-tl::expected<void, std::string> Dashboard::prepare(Hosts& hosts, const std::optional<Scene>& scene) {
+std::expected<void, std::string> Dashboard::prepare(Hosts& hosts, const std::optional<Scene>& scene) {
   if (!scene) {
     const auto offer = [&](FaultEvent::Action action) {
       const auto prepared = hosts.prepare(action);
@@ -308,33 +308,33 @@ http::Answer Dashboard::switch_load(bool on) {
 // - "skew-clock", which sets the clocks of the named nodes ahead by kButtonSkew;
 // - "cut-off" and "reconnect", which move the named nodes out of or back into the network. The page sends these instead
 // of a whole partition, because its view of the current partition may be out of date.
-tl::expected<FaultEvent, std::string> Dashboard::fault_of(const http::Request& request) const {
+std::expected<FaultEvent, std::string> Dashboard::fault_of(const http::Request& request) const {
   using Operands = nemesis::Action::Operands;
   std::string name = request.field("action");
   const bool reconnects = name == "reconnect";
   const bool cuts = name == "cut-off" || reconnects;
   if (cuts) name = "partition";
   const nemesis::Action* action = nemesis::find_action(name);
-  if (action == nullptr) return tl::unexpected(fmt::format("there is no action \"{}\"", name));
+  if (action == nullptr) return std::unexpected(fmt::format("there is no action \"{}\"", name));
   FaultEvent fault = nemesis::event_of({}, action->id, comma_list(request.field("nodes")));
   const auto offered = why_not_.find(name);
-  if (offered != why_not_.end() && !offered->second.empty()) return tl::unexpected(offered->second);
+  if (offered != why_not_.end() && !offered->second.empty()) return std::unexpected(offered->second);
   const bool skews = action->id == FaultEvent::Action::kSkewClock && offered != why_not_.end();
   if (skews) fault.clock_skew = kButtonSkew;
   for (const std::string& node : fault.nodes) {
     if (std::ranges::count(cluster_.hosts, node, &Host::name) == 0)
-      return tl::unexpected(fmt::format("there is no node \"{}\"", node));
+      return std::unexpected(fmt::format("there is no node \"{}\"", node));
   }
   const bool changes = nemesis::changes_members(action->id);
   const bool takes_nodes = action->operands == Operands::kNodes || changes || cuts || skews;
   const bool whole = action->operands == Operands::kNone && !action->by_runner;
   if (!kRealHosts.why_not(action->id).empty() || !(takes_nodes || whole))
-    return tl::unexpected(fmt::format("{} is not available from the dashboard", name));
+    return std::unexpected(fmt::format("{} is not available from the dashboard", name));
   if (takes_nodes == fault.nodes.empty())
-    return tl::unexpected(fmt::format("{} {}", name, takes_nodes ? "needs nodes" : "does not take any nodes"));
+    return std::unexpected(fmt::format("{} {}", name, takes_nodes ? "needs nodes" : "does not take any nodes"));
   if (changes && cluster_.system.traits().membership == nullptr)
-    return tl::unexpected(fmt::format("nodes of {} cannot join or leave", cluster_.system.name()));
-  if (cuts && !cluster_.why_whole.empty()) return tl::unexpected(cluster_.why_whole);
+    return std::unexpected(fmt::format("nodes of {} cannot join or leave", cluster_.system.name()));
+  if (cuts && !cluster_.why_whole.empty()) return std::unexpected(cluster_.why_whole);
   return cuts ? cut(fault.nodes, !reconnects) : fault;
 }
 

@@ -56,7 +56,7 @@ class Dashboard {
 
   // For `harness up`, before the nodes start: prepares the hosts for the faults of the scene, or else for those of the
   // buttons. The error says why the scene cannot run.
-  tl::expected<void, std::string> prepare(Hosts& hosts, const std::optional<Scene>& scene);
+  std::expected<void, std::string> prepare(Hosts& hosts, const std::optional<Scene>& scene);
 
   void show(const Progress::State& state) { state_ = state; }  // only stores the state, so it may be called often
   void note(const std::string& text);
@@ -74,7 +74,7 @@ class Dashboard {
   std::string snapshot() const;
   checkers::Map node(const Host& host) const;
   void act(const http::Request& request, const http::Server::Reply& reply);
-  tl::expected<nemesis::FaultEvent, std::string> fault_of(const http::Request& request) const;
+  std::expected<nemesis::FaultEvent, std::string> fault_of(const http::Request& request) const;
   nemesis::FaultEvent cut(const std::vector<std::string>& nodes, bool off) const;
   http::Answer switch_link(const std::vector<std::string>& ends, bool off);
   http::Answer switch_slow_links(const std::string& node, bool slow);

@@ -52,15 +52,15 @@ void ProgramWatch::read_logs(const std::function<void(const std::string&)>& note
   }
 }
 
-tl::expected<void, std::string> ProgramWatch::request(const std::string& node, const std::string& json) {
-  if (!cluster_.is_node(node)) return tl::unexpected(fmt::format("there is no node \"{}\"", node));
+std::expected<void, std::string> ProgramWatch::request(const std::string& node, const std::string& json) {
+  if (!cluster_.is_node(node)) return std::unexpected(fmt::format("there is no node \"{}\"", node));
   Value body = checkers::parse_json(json).value_or(Value());
   if (!body["type"].is_string())
-    return tl::unexpected(std::string(R"(a request is a JSON object with a type, such as {"type": "read"})"));
+    return std::unexpected(std::string(R"(a request is a JSON object with a type, such as {"type": "read"})"));
   const std::vector<std::string>& names = cluster_.setup().names;
   const auto running = cluster_.running().find(static_cast<int>(std::ranges::find(names, node) - names.begin()));
   if (running == cluster_.running().end() || running->second->process() == nullptr)
-    return tl::unexpected(fmt::format("{} is not running", node));
+    return std::unexpected(fmt::format("{} is not running", node));
   const int64_t number = cluster_.next_request_of(kUser);
   requests_[number] = Map{{"node", node}, {"body", clip(checkers::to_json(body), kMaxArrowBody)}};
   if (requests_.size() > kMaxRequests) requests_.erase(requests_.begin());

@@ -3,11 +3,11 @@
 #pragma once
 
 #include <deque>
+#include <expected>
 #include <functional>
 #include <map>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "harness/base/loop.h"
 #include "harness/report/story/turns.h"
@@ -26,7 +26,7 @@ class ProgramWatch {
   // Reads the new lines of the logs. `note` gets each change of state in which a node takes another role.
   void read_logs(const std::function<void(const std::string&)>& note);
   // Sends a message with this body, as a client that waits for ever.
-  tl::expected<void, std::string> request(const std::string& node, const std::string& json);
+  std::expected<void, std::string> request(const std::string& node, const std::string& json);
   checkers::Value snapshot() const;  // harness/pages/programs.js describes it
 
  private:

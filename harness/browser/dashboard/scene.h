@@ -2,9 +2,9 @@
 // its file, and harness/browser/scenes/ has those that are compiled into the program.
 #pragma once
 
+#include <expected>
 #include <map>
 #include <string>
-#include <tl/expected.hpp>
 #include <variant>
 #include <vector>
 
@@ -39,8 +39,8 @@ struct Scene {
 };
 
 // Reads a built-in scene, or else the file with this name. The error names the file and the line.
-tl::expected<Scene, std::string> read_scene(const std::string& name);
-tl::expected<Scene, std::string> parse_scene(const std::string& source, const std::string& bytes);
+std::expected<Scene, std::string> read_scene(const std::string& name);
+std::expected<Scene, std::string> parse_scene(const std::string& source, const std::string& bytes);
 
 // The word with which a scene asks for this.
 std::string_view to_string(Inspector::Verb verb);

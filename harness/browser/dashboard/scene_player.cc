@@ -36,12 +36,12 @@ std::string prepare_line(const Scene::Line& line, const std::vector<std::string>
 
 }  // namespace
 
-tl::expected<void, std::string> ScenePlayer::prepare(const Scene& scene, const std::vector<std::string>& nodes,
-                                                     Hosts& hosts) {
+std::expected<void, std::string> ScenePlayer::prepare(const Scene& scene, const std::vector<std::string>& nodes,
+                                                      Hosts& hosts) {
   for (const Scene::Step& step : scene.steps) {
     for (const Scene::Line& line : step.lines) {
       if (const std::string why = prepare_line(line, nodes, hosts); !why.empty())
-        return tl::unexpected(fmt::format("{}: line {}: {}", scene.source, line.number, why));
+        return std::unexpected(fmt::format("{}: line {}: {}", scene.source, line.number, why));
     }
   }
   return {};

@@ -29,8 +29,8 @@ class ScenePlayer {
   };
 
   // Checks that the scene names only `nodes`, and prepares the hosts for its faults. Call it before the nodes start.
-  static tl::expected<void, std::string> prepare(const Scene& scene, const std::vector<std::string>& nodes,
-                                                 Hosts& hosts);
+  static std::expected<void, std::string> prepare(const Scene& scene, const std::vector<std::string>& nodes,
+                                                  Hosts& hosts);
   ScenePlayer(Scene scene, Stage stage);  // begins the first step
 
   const Scene& scene() const { return scene_; }

@@ -39,7 +39,7 @@ void Watch::told(Look& look, const Connection::Outcome& outcome) {
 void Watch::ask_for_ranges(Look& look, int64_t table) {
   table_ = table;
   look.connection->send(inspector_->ranges_request(), kPollTimeout, [this, &look](const Connection::Outcome& outcome) {
-    auto ranges = outcome.answered ? inspector_->ranges(outcome.reply) : tl::unexpected(outcome.why);
+    auto ranges = outcome.answered ? inspector_->ranges(outcome.reply) : std::unexpected(outcome.why);
     if (ranges) {
       ranges_ = std::move(*ranges);
     } else {

@@ -74,12 +74,12 @@ std::string text_of(const Address& address) {
 
 }  // namespace
 
-tl::expected<Listener, std::string> Listener::open(const std::string& typed) {
+std::expected<Listener, std::string> Listener::open(const std::string& typed) {
   for (int tried = 0;; ++tried) {
     const std::string text = typed.empty() ? fmt::format("127.0.0.1:{}", kPort + tried) : typed;
     std::optional<Address> address = parse(text);
     if (!address) {
-      return tl::unexpected(
+      return std::unexpected(
           fmt::format("\"{}\" is not an address: expected IP:PORT, such as 127.0.0.1:{}", text, kPort));
     }
     Fd fd(socket(address->bytes.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));

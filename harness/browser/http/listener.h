@@ -2,9 +2,9 @@
 // can still reach the socket.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <utility>
 
 #include "harness/base/system_calls.h"
@@ -16,7 +16,7 @@ class Listener {
  public:
   // Listens at an address such as "127.0.0.1:8420" or "[::1]:8420". Port 0 means any free port. An empty address means
   // 127.0.0.1 with kPort, or with the next port that is free. The error names the address and the reason.
-  static tl::expected<Listener, std::string> open(const std::string& address);
+  static std::expected<Listener, std::string> open(const std::string& address);
 
   static constexpr int kPort = 8420;
 

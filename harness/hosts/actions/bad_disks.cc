@@ -23,7 +23,7 @@ class BadDiskFaults : public RealFault {
     // Also tries the FUSE mount in the way that a node will make it. `harness-faults probe` is not enough: it runs in
     // its own user namespace, where it may have more privileges than a node.
     const RealHosts::Site& site = hosts_.sites().front();
-    return site.machine->run(injector_command(site, "run", {"true"})).map([this](auto&&) { mounted_ = true; });
+    return site.machine->run(injector_command(site, "run", {"true"})).transform([this](auto&&) { mounted_ = true; });
   }
 
   Status before_start(const std::string& process, std::vector<std::string>& argv) override {
@@ -39,7 +39,7 @@ class BadDiskFaults : public RealFault {
   nemesis::Applied apply(const nemesis::FaultEvent& event) override {
     if (!mounted_) {
       if (event.action == Action::kGoodDisk) return nemesis::Measurements();
-      return tl::unexpected(
+      return std::unexpected(
           std::string("the nodes were not started with disk fault injection: add a disk nemesis to --nemesis"));
     }
     if (event.action == Action::kCutPower) return cut_power(event.nodes);
@@ -48,7 +48,7 @@ class BadDiskFaults : public RealFault {
       order.push_back(event.delay.count() > 0 ? std::to_string(event.delay.count()) : kSlowSyncMilliseconds);
     if (event.action == Action::kTearDisk) order.emplace_back(kTornSyncMilliseconds);
     const auto disturbed = tell_injectors(hosts_, event.nodes, order);
-    if (!disturbed) return tl::unexpected(disturbed.error());
+    if (!disturbed) return std::unexpected(disturbed.error());
     if (event.action != Action::kGoodDisk) return nemesis::Measurements();
     collect_effects(event.nodes);
     return nemesis::Measurements{{std::string(checkers::kDisturbedWrites), *disturbed}};
@@ -69,15 +69,15 @@ class BadDiskFaults : public RealFault {
 
   nemesis::Applied cut_power(const std::vector<std::string>& nodes) {
     const auto killed = hosts_.kill(with_storage_servers(nodes));
-    if (!killed) return tl::unexpected(killed.error());
+    if (!killed) return std::unexpected(killed.error());
     // A power cut cannot hurt what a store keeps outside its folder.
     uint64_t files = 0;
     for (const std::string& node : nodes) {
       const auto dots = hosts_.run_on_disk(node, R"(find "$1/" -type f -size +0 -printf .)");
-      if (!dots) return tl::unexpected(dots.error());
+      if (!dots) return std::unexpected(dots.error());
       files += dots->size();
     }
-    return tell_injectors(hosts_, nodes, Machine::Words{"cut-power"}).map([&](uint64_t lost) {
+    return tell_injectors(hosts_, nodes, Machine::Words{"cut-power"}).transform([&](uint64_t lost) {
       collect_effects(nodes);
       return nemesis::Measurements{{std::string(checkers::kExposedFiles), files},
                                    {std::string(checkers::kKilledProcesses), *killed},

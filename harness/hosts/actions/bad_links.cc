@@ -37,7 +37,7 @@ class BadLinkFaults : public RealFault {
   }
 
   nemesis::Applied apply(const nemesis::FaultEvent& event) override {
-    if (const Status started = start_injectors(hosts_); !started) return tl::unexpected(started.error());
+    if (const Status started = start_injectors(hosts_); !started) return std::unexpected(started.error());
     const auto on_link = [&event](const nemesis::Cut& link) {
       return std::find(event.cuts.begin(), event.cuts.end(), link) != event.cuts.end();
     };
@@ -66,11 +66,11 @@ class BadLinkFaults : public RealFault {
   using Count = Machine::Result<uint64_t>;
 
   static nemesis::Applied begun(const Count& count) {
-    return count.map([](uint64_t) { return nemesis::Measurements(); });
+    return count.transform([](uint64_t) { return nemesis::Measurements(); });
   }
 
   static nemesis::Applied measured(std::string_view name, const Count& count) {
-    return count.map([name](uint64_t number) { return nemesis::Measurements{{std::string(name), number}}; });
+    return count.transform([name](uint64_t number) { return nemesis::Measurements{{std::string(name), number}}; });
   }
 
   // Sends the link-fault command `order` to each of `nodes`. Each command lists the senders for which

@@ -45,7 +45,7 @@ class FirewallFaults : public RealFault {
     if (event.action == Action::kCutClients || event.action == Action::kAdmitClients) return change_clients(event);
     const bool cuts = event.action == Action::kPartition || event.action == Action::kHeal;
     const Status set = cuts ? cut(event.cuts) : lose_replies(event.nodes);
-    if (!set) return tl::unexpected(set.error());
+    if (!set) return std::unexpected(set.error());
     if (event.action == Action::kPartition) return trials_.count_missed_nodes(event.cuts);
     if (event.action == Action::kHeal) return measure_dropped();
     if (event.action == Action::kPassAcks) return measure(checkers::kLostReplies, &Firewall::lost_replies);
@@ -96,7 +96,7 @@ class FirewallFaults : public RealFault {
     const std::vector<std::string> nodes(without_clients_.begin(), without_clients_.end());
     const Status set =
         on_each([&](Firewall& firewall) { return firewall.cut_clients(addresses_behind(firewall, nodes)); });
-    if (!set) return tl::unexpected(set.error());
+    if (!set) return std::unexpected(set.error());
     return admits ? measure(checkers::kBlockedPackets, &Firewall::blocked_packets) : nemesis::Measurements();
   }
 
@@ -112,9 +112,9 @@ class FirewallFaults : public RealFault {
   // Sums a counter over all firewalls, and returns the increase since the last measurement.
   nemesis::Applied measure(std::string_view name, Machine::Result<uint64_t> (Firewall::*counter)() const) {
     std::atomic<uint64_t> total = 0;
-    const Status read =
-        on_each([&](Firewall& firewall) { return (firewall.*counter)().map([&](uint64_t count) { total += count; }); });
-    if (!read) return tl::unexpected(read.error());
+    const Status read = on_each(
+        [&](Firewall& firewall) { return (firewall.*counter)().transform([&](uint64_t count) { total += count; }); });
+    if (!read) return std::unexpected(read.error());
     const uint64_t before = std::exchange(counted_[std::string(name)], total.load());
     const bool was_reset = total < before;  // by a host's administrator
     return nemesis::Measurements{{std::string(name), total - (was_reset ? 0 : before)}};

@@ -21,16 +21,16 @@ class DamageFaults : public RealFault {
     const auto started = started_on_damage_.find(node);
     if (started == started_on_damage_.end() || started->second.insert(process).second) return {};
     started_on_damage_.erase(started);
-    return tell_injectors(hosts_, {node}, Machine::Words{"repair-files"}).map([](uint64_t) {});
+    return tell_injectors(hosts_, {node}, Machine::Words{"repair-files"}).transform([](uint64_t) {});
   }
 
   nemesis::Applied apply(const nemesis::FaultEvent& event) override {
     const auto killed =
         start_injectors(hosts_).and_then([&] { return hosts_.kill(with_storage_servers(event.nodes)); });
-    if (!killed) return tl::unexpected(killed.error());
+    if (!killed) return std::unexpected(killed.error());
     for (const std::string& node : event.nodes) started_on_damage_[node].clear();
     const Machine::Words order = {std::string(nemesis::to_string(event.action))};
-    return tell_injectors(hosts_, event.nodes, order).map([&killed](uint64_t files) {
+    return tell_injectors(hosts_, event.nodes, order).transform([&killed](uint64_t files) {
       return nemesis::Measurements{{std::string(checkers::kKilledProcesses), *killed},
                                    {std::string(checkers::kDamagedFiles), files}};
     });

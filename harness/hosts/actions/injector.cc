@@ -30,7 +30,7 @@ Machine::Words injector_command(const RealHosts::Site& site, const std::string& 
 }
 
 Status start_injectors(RealHosts& hosts) {
-  if (!std::filesystem::exists(injector_here())) return tl::unexpected(injector_here() + " is missing");
+  if (!std::filesystem::exists(injector_here())) return std::unexpected(injector_here() + " is missing");
   for (const RealHosts::Site& site : hosts.sites()) {
     const std::string name = site.host.name + "-faults";
     if (site.machine->pid(name).value_or(0) != 0) continue;
@@ -46,7 +46,10 @@ Status start_injectors(RealHosts& hosts) {
 
 Status probe_injectors(const RealHosts& hosts, const std::string& what) {
   return in_parallel(hosts.sites().size(), [&](size_t i) {
-    return hosts.sites()[i].machine->run({injector_here(), "probe", what}).map([](auto&&) {}).map_error(reason_in);
+    return hosts.sites()[i]
+        .machine->run({injector_here(), "probe", what})
+        .transform([](auto&&) {})
+        .transform_error(reason_in);
   });
 }
 
@@ -56,11 +59,11 @@ Machine::Result<uint64_t> tell_injectors(const RealHosts& hosts, const std::vect
   const Status told = in_parallel(nodes.size(), [&](size_t i) -> Status {
     const RealHosts::Site& site = hosts.site_of(nodes[i]);
     const auto answer = site.machine->run(injector_command(site, "tell", order_for(nodes[i])));
-    if (!answer) return tl::unexpected(nodes[i] + ": " + reason_in(answer.error()));
+    if (!answer) return std::unexpected(nodes[i] + ": " + reason_in(answer.error()));
     total += std::strtoull(answer->c_str(), nullptr, 10);
     return {};
   });
-  return told.map([&total] { return total.load(); });
+  return told.transform([&total] { return total.load(); });
 }
 
 Machine::Result<uint64_t> tell_injectors(const RealHosts& hosts, const std::vector<std::string>& nodes,

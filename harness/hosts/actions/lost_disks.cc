@@ -28,7 +28,7 @@ class LostDiskFaults : public RealFault {
   nemesis::Applied apply(const nemesis::FaultEvent& event) override {
     if (event.action != Action::kCopyDisk) return lose(event);
     for (const std::string& node : event.nodes) {
-      if (const Status copied = copy(node); !copied) return tl::unexpected(copied.error());
+      if (const Status copied = copy(node); !copied) return std::unexpected(copied.error());
     }
     return nemesis::Measurements();
   }
@@ -39,16 +39,16 @@ class LostDiskFaults : public RealFault {
     if (event.action != Action::kLoseStorage) writers = event.nodes;
     for (const std::string& node : event.nodes) writers.push_back(storage_of(node));
     const auto killed = hosts_.kill(writers);
-    if (!killed) return tl::unexpected(killed.error());
+    if (!killed) return std::unexpected(killed.error());
     uint64_t bytes = 0;
     for (const std::string& node : event.nodes) {
       const auto wiped =
           hosts_.run_on_disk(node, R"(find "$1/" -mindepth 1 \( -type f -printf '%s %b\n' -o -true \) -delete)");
-      if (!wiped) return tl::unexpected("wiping the disk of " + node + ": " + wiped.error());
+      if (!wiped) return std::unexpected("wiping the disk of " + node + ": " + wiped.error());
       bytes += bytes_listed(*wiped);
       if (event.action != Action::kOldDisk) continue;
       const auto back = hosts_.run_on_disk(node, R"(if [ -d "$1.copy" ]; then cp -a "$1.copy/." "$1/"; fi)");
-      if (!back) return tl::unexpected("restoring the disk of " + node + ": " + back.error());
+      if (!back) return std::unexpected("restoring the disk of " + node + ": " + back.error());
     }
     return nemesis::Measurements{{std::string(checkers::kKilledProcesses), *killed},
                                  {std::string(checkers::kLostBytes), bytes}};
@@ -59,13 +59,13 @@ class LostDiskFaults : public RealFault {
     std::vector<std::string> writers = {node, storage_of(node)};
     std::erase_if(writers, [this](const std::string& writer) { return hosts_.is_paused(writer); });
     for (const std::string& writer : writers) {
-      if (const auto paused = hosts_.pause(writer); !paused) return tl::unexpected(paused.error());
+      if (const auto paused = hosts_.pause(writer); !paused) return std::unexpected(paused.error());
     }
     const auto copied = hosts_.run_on_disk(node, R"(rm -rf "$1.copy" && cp -a "$1/." "$1.copy")");
     for (const std::string& writer : writers) {
       if (Status resumed = hosts_.resume(writer); !resumed) return resumed;
     }
-    if (!copied) return tl::unexpected("copying the disk of " + node + ": " + copied.error());
+    if (!copied) return std::unexpected("copying the disk of " + node + ": " + copied.error());
     return {};
   }
 

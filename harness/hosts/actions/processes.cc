@@ -16,7 +16,7 @@ class ProcessFaults : public RealFault {
       for (std::string& process : processes) process = storage_of(process);
     }
     if (event.action == Action::kKill || event.action == Action::kKillStorage) {
-      return hosts_.kill(processes).map([](uint64_t count) {
+      return hosts_.kill(processes).transform([](uint64_t count) {
         return nemesis::Measurements{{std::string(checkers::kKilledProcesses), count}};
       });
     }
@@ -25,17 +25,17 @@ class ProcessFaults : public RealFault {
     for (const std::string& process : processes) {
       if (Status done = apply_to(process, event.action, measured); !done && all) all = std::move(done);
     }
-    return all.map([&measured] { return measured; });
+    return all.transform([&measured] { return measured; });
   }
 
  private:
   Status apply_to(const std::string& process, Action action, nemesis::Measurements& measured) {
     switch (action) {
       case Action::kPause:
-        return hosts_.pause(process).map(
+        return hosts_.pause(process).transform(
             [&measured](uint64_t count) { measured[std::string(checkers::kStoppedProcesses)] += count; });
       case Action::kTerminate:
-        return hosts_.terminate(process).map(
+        return hosts_.terminate(process).transform(
             [&measured](uint64_t count) { measured[std::string(checkers::kKilledProcesses)] += count; });
       case Action::kResume:
         return hosts_.resume(process);

@@ -13,7 +13,7 @@ class ClockFaults : public RealFault {
 
   Status prepare(Action action) override {
     if (traced_ || action == Action::kTrueClock) return {};
-    return probe_injectors(hosts_, "clock").and_then([this] { return start_injectors(hosts_); }).map([this] {
+    return probe_injectors(hosts_, "clock").and_then([this] { return start_injectors(hosts_); }).transform([this] {
       traced_ = true;
     });
   }
@@ -26,10 +26,10 @@ class ClockFaults : public RealFault {
   nemesis::Applied apply(const nemesis::FaultEvent& event) override {
     if (!traced_) {
       if (event.action == Action::kTrueClock) return nemesis::Measurements();
-      return tl::unexpected(std::string("the nodes were not started with separate clocks: add clock to --nemesis"));
+      return std::unexpected(std::string("the nodes were not started with separate clocks: add clock to --nemesis"));
     }
     const auto changed = tell_injectors(hosts_, event.nodes, order_for(event));
-    if (!changed) return tl::unexpected(changed.error());
+    if (!changed) return std::unexpected(changed.error());
     if (event.clock_skew.count() == 0 && event.drift_millionths == 0) return nemesis::Measurements();
     return nemesis::Measurements{{std::string(checkers::kChangedClocks), *changed}};
   }

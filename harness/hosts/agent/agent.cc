@@ -25,14 +25,14 @@
 namespace harness {
 namespace {
 
-using AgentAnswer = tl::expected<std::string, std::string>;
+using AgentAnswer = std::expected<std::string, std::string>;
 
 // Returns the command in a request: its words from index `first` on, with the program's name replaced by its path.
-tl::expected<Message, std::string> command_in(const Message& request, size_t first) {
+std::expected<Message, std::string> command_in(const Message& request, size_t first) {
   const std::string& name = request.at(first);
   Message argv(request.begin() + static_cast<std::ptrdiff_t>(first), request.end());
   if (name.find('/') == std::string::npos) argv[0] = find_program(name);
-  if (argv[0].empty()) return tl::unexpected(name + " is not installed");
+  if (argv[0].empty()) return std::unexpected(name + " is not installed");
   return argv;
 }
 
@@ -113,7 +113,7 @@ class Agent {
     try {
       return (this->*handle)(request);
     } catch (const std::logic_error&) {  // from at() and stoi()
-      return tl::unexpected(fmt::format("the request \"{}\" is malformed", request.front()));
+      return std::unexpected(fmt::format("the request \"{}\" is malformed", request.front()));
     }
   }
 
@@ -122,14 +122,15 @@ class Agent {
     const AgentSetup::Place& place = setup_.machines.at(request.at(1));
     const auto number = [&request](size_t at) { return std::stoll(request.at(at)); };
     const auto nothing = [] { return std::string(); };
-    if (verb == "start") return start(request, place).map(nothing);
-    if (verb == "confine") return confine_nodes({request.begin() + 2, request.end()}).map(nothing);
+    if (verb == "start") return start(request, place).transform(nothing);
+    if (verb == "confine") return confine_nodes({request.begin() + 2, request.end()}).transform(nothing);
     if (verb == "signal") {
-      return processes_.signal(request.at(2), static_cast<Machine::Signal>(number(3))).map([](uint64_t count) {
+      return processes_.signal(request.at(2), static_cast<Machine::Signal>(number(3))).transform([](uint64_t count) {
         return std::to_string(count);
       });
     }
-    if (verb == "finish") return processes_.finish(request.at(2), std::chrono::milliseconds(number(3))).map(nothing);
+    if (verb == "finish")
+      return processes_.finish(request.at(2), std::chrono::milliseconds(number(3))).transform(nothing);
     if (verb == "pid") return std::to_string(pid_of(request.at(2)));
     if (verb == "clocks") return read_clocks();
     if (verb == "run") return run(request, place);
@@ -151,7 +152,7 @@ class Agent {
     const std::string& verb = request.at(0);
     const auto port = [&request](size_t at) { return static_cast<uint16_t>(std::stoi(request.at(at))); };
     const auto spaced = [](const auto& items) { return fmt::format("{}", fmt::join(items, " ")); };
-    if (verb == "addresses") return own_addresses().map(spaced);
+    if (verb == "addresses") return own_addresses().transform(spaced);
     if (verb == "connect") {
       std::vector<std::pair<std::string, std::string>> routes;
       for (size_t i = 4; i < request.size(); i += 2) routes.emplace_back(request[i], request.at(i + 1));
@@ -164,11 +165,11 @@ class Agent {
     }
     if (verb == "listen") {
       auto listener = listen_at(request.at(2), port(3));
-      if (!listener) return tl::unexpected(listener.error());
+      if (!listener) return std::unexpected(listener.error());
       listeners_.push_back(std::move(*listener));
       return "";
     }
-    if (verb != "unlisten") return tl::unexpected("unknown request: " + verb);
+    if (verb != "unlisten") return std::unexpected("unknown request: " + verb);
     listeners_.clear();
     return "";
   }
@@ -183,15 +184,15 @@ class Agent {
     ::mkdir(temporary_folder_.c_str(), 0);
     ::chmod(temporary_folder_.c_str(), 01777);  // a node may become another user
     writable.emplace_back(setup_.folder);
-    return make_write_rules(writable, true).map([this](Fd rules) { write_rules_ = std::move(rules); });
+    return make_write_rules(writable, true).transform([this](Fd rules) { write_rules_ = std::move(rules); });
   }
 
   Status start(const Message& request, const AgentSetup::Place& place) {
     const std::string& name = request.at(2);
     if (processes_.pid(name) != 0)
-      return tl::unexpected(fmt::format("{} is already running process {}", name, pid_of(name)));
+      return std::unexpected(fmt::format("{} is already running process {}", name, pid_of(name)));
     const auto argv = command_in(request, 3);
-    if (!argv) return tl::unexpected(name + ": " + argv.error());
+    if (!argv) return std::unexpected(name + ": " + argv.error());
     Subprocess::Options options{.network_namespace = place.network_namespace, .limits = setup_.limits};
     if (place.listen_fd >= 0 && name == request[1]) options.inherited_fds = {place.listen_fd};
     if (name == request[1] || name == storage_of(request[1])) {
@@ -210,16 +211,16 @@ class Agent {
 
   static AgentAnswer run(const Message& request, const AgentSetup::Place& place) {
     const auto argv = command_in(request, 3);
-    if (!argv) return tl::unexpected(argv.error());
+    if (!argv) return std::unexpected(argv.error());
     auto command = Command::start({.argv = *argv, .input = request[2], .network_namespace = place.network_namespace});
-    if (!command) return tl::unexpected(command.error());
+    if (!command) return std::unexpected(command.error());
     if (!command->ends_within(Machine::kRunLimit)) {
-      return tl::unexpected(fmt::format("{} did not finish within {} s", request[3], Machine::kRunLimit.count()));
+      return std::unexpected(fmt::format("{} did not finish within {} s", request[3], Machine::kRunLimit.count()));
     }
     AgentAnswer output = command->finish();
     constexpr size_t kMost = Channel::kLargestMessage / 2;
     if ((output ? *output : output.error()).size() <= kMost) return output;
-    return tl::unexpected(fmt::format("{} printed more than {} bytes", request[3], kMost));
+    return std::unexpected(fmt::format("{} printed more than {} bytes", request[3], kMost));
   }
 
   const Channel& channel_;

@@ -22,7 +22,7 @@ void drop_value(const std::string& /*value*/) {}
 
 Machine::Result<std::string> AgentLink::request(const Message& message, std::chrono::milliseconds takes) {
   const std::lock_guard lock(speaking_);
-  if (std::string why = why_lost(); !why.empty()) return tl::unexpected(std::move(why));
+  if (std::string why = why_lost(); !why.empty()) return std::unexpected(std::move(why));
   if (message[0] == "start") machine_of_[message[2]] = message[1];
   if (const auto sent = channel_.send(message, timeout_); !sent) return lose(sent.error());
   while (true) {
@@ -30,7 +30,7 @@ Machine::Result<std::string> AgentLink::request(const Message& message, std::chr
     if (!answer) return lose(answer.error());
     if (took_end(*answer)) continue;
     if (answer->size() != 2) return lose(Channel::Failure::kGarbled);
-    if (answer->front() != "ok") return tl::unexpected(std::move(answer->back()));
+    if (answer->front() != "ok") return std::unexpected(std::move(answer->back()));
     return std::move(answer->back());
   }
 }
@@ -62,30 +62,30 @@ bool AgentLink::took_end(const Message& message) {
   return true;
 }
 
-tl::unexpected<std::string> AgentLink::lose(Channel::Failure failure) {
+std::unexpected<std::string> AgentLink::lose(Channel::Failure failure) {
   std::string why = explain_(failure);
   const std::lock_guard lock(state_);
   why_lost_ = why;
-  return tl::unexpected(std::move(why));
+  return std::unexpected(std::move(why));
 }
 
 Machine::Result<void> AgentMachine::start(const std::string& process, const Words& argv) {
-  if (argv.empty()) return tl::unexpected(process + ": no command to start");
-  return link_->request(followed_by({"start", name_, process}, argv)).map(drop_value);
+  if (argv.empty()) return std::unexpected(process + ": no command to start");
+  return link_->request(followed_by({"start", name_, process}, argv)).transform(drop_value);
 }
 
 Machine::Result<uint64_t> AgentMachine::signal(const std::string& process, Signal signal) {
   return link_->request({"signal", name_, process, std::to_string(static_cast<int>(signal))}, Subprocess::kSignalLimit)
-      .map([](const std::string& count) { return static_cast<uint64_t>(int_in(count)); });
+      .transform([](const std::string& count) { return static_cast<uint64_t>(int_in(count)); });
 }
 
 Machine::Result<void> AgentMachine::finish(const std::string& process, std::chrono::milliseconds grace) {
   return link_->request({"finish", name_, process, std::to_string(grace.count())}, grace + Subprocess::kSignalLimit)
-      .map(drop_value);
+      .transform(drop_value);
 }
 
 Machine::Result<pid_t> AgentMachine::pid(const std::string& process) {
-  return link_->request({"pid", name_, process}).map(int_in);
+  return link_->request({"pid", name_, process}).transform(int_in);
 }
 
 std::vector<ProcessEnd> AgentMachine::reap() {
@@ -107,7 +107,7 @@ Machine::Result<void> AgentMachine::put(const std::string& path, const std::stri
   do {
     const auto written =
         link_->request({"put", name_, path, std::to_string(offset), mode, content.substr(offset, kLargestPiece)});
-    if (!written) return tl::unexpected(written.error());
+    if (!written) return std::unexpected(written.error());
     offset += kLargestPiece;
   } while (offset < content.size());
   return {};
@@ -118,7 +118,7 @@ Machine::Result<std::string> AgentMachine::fetch(const std::string& path, uint64
 }
 
 Machine::Result<Machine::Listener> AgentMachine::listener(const std::string& ip, uint16_t port) {
-  return link_->request({"listener", name_, ip, std::to_string(port)}).map([](const std::string& answer) {
+  return link_->request({"listener", name_, ip, std::to_string(port)}).transform([](const std::string& answer) {
     return static_cast<Listener>(int_in(answer));
   });
 }
@@ -127,7 +127,7 @@ Machine::Result<std::vector<int>> AgentMachine::try_routes(const Routes& routes,
                                                            std::chrono::milliseconds limit) {
   Message request = {"connect", name_, std::to_string(port), std::to_string(limit.count())};
   for (const auto& [from, to] : routes) request.insert(request.end(), {from, to});
-  return link_->request(request, limit).map([&routes](const std::string& answer) {
+  return link_->request(request, limit).transform([&routes](const std::string& answer) {
     std::istringstream words(answer);
     std::vector<int> errors(routes.size());
     for (int& error : errors) words >> error;

@@ -34,7 +34,7 @@ class AgentLink {
 
  private:
   bool took_end(const Message& message);
-  tl::unexpected<std::string> lose(Channel::Failure failure);
+  std::unexpected<std::string> lose(Channel::Failure failure);
 
   const Channel channel_;
   const Channel::Timeout timeout_;

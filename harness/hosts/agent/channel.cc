@@ -41,30 +41,30 @@ ssize_t write_some(int fd, std::string_view bytes) {
 
 }  // namespace
 
-tl::expected<void, Channel::Failure> Channel::send_bytes(std::string_view bytes, Timeout timeout) const {
+std::expected<void, Channel::Failure> Channel::send_bytes(std::string_view bytes, Timeout timeout) const {
   while (!bytes.empty()) {
-    if (!becomes_ready(output_, POLLOUT, timeout)) return tl::unexpected(Failure::kSilent);
+    if (!becomes_ready(output_, POLLOUT, timeout)) return std::unexpected(Failure::kSilent);
     const ssize_t sent = write_some(output_, bytes);
     if (sent < 0 && (errno == EINTR || errno == EAGAIN)) continue;
-    if (sent < 0) return tl::unexpected(Failure::kClosed);
+    if (sent < 0) return std::unexpected(Failure::kClosed);
     bytes.remove_prefix(static_cast<size_t>(sent));
   }
   return {};
 }
 
-tl::expected<std::string, Channel::Failure> Channel::receive_bytes(size_t count, Timeout timeout) const {
+std::expected<std::string, Channel::Failure> Channel::receive_bytes(size_t count, Timeout timeout) const {
   std::string bytes(count, '\0');
   for (size_t have = 0; have < count;) {
-    if (!becomes_ready(input_, POLLIN, timeout)) return tl::unexpected(Failure::kSilent);
+    if (!becomes_ready(input_, POLLIN, timeout)) return std::unexpected(Failure::kSilent);
     const ssize_t received = read(input_, bytes.data() + have, count - have);
     if (received < 0 && (errno == EINTR || errno == EAGAIN)) continue;
-    if (received <= 0) return tl::unexpected(Failure::kClosed);
+    if (received <= 0) return std::unexpected(Failure::kClosed);
     have += static_cast<size_t>(received);
   }
   return bytes;
 }
 
-tl::expected<void, Channel::Failure> Channel::send(const Message& message, Timeout timeout) const {
+std::expected<void, Channel::Failure> Channel::send(const Message& message, Timeout timeout) const {
   std::string bytes;
   append_number(bytes, message.size());
   for (const std::string& part : message) {
@@ -74,19 +74,19 @@ tl::expected<void, Channel::Failure> Channel::send(const Message& message, Timeo
   return send_bytes(bytes, timeout);
 }
 
-tl::expected<Message, Channel::Failure> Channel::receive(Timeout timeout) const {
-  const auto count = receive_bytes(kNumberBytes, timeout).map(number_in);
-  if (!count) return tl::unexpected(count.error());
+std::expected<Message, Channel::Failure> Channel::receive(Timeout timeout) const {
+  const auto count = receive_bytes(kNumberBytes, timeout).transform(number_in);
+  if (!count) return std::unexpected(count.error());
   size_t total = *count * sizeof(std::string);
-  if (*count == 0 || total > kLargestMessage) return tl::unexpected(Failure::kGarbled);
+  if (*count == 0 || total > kLargestMessage) return std::unexpected(Failure::kGarbled);
   Message message;
   while (message.size() < *count) {
-    const auto size = receive_bytes(kNumberBytes, timeout).map(number_in);
-    if (!size) return tl::unexpected(size.error());
+    const auto size = receive_bytes(kNumberBytes, timeout).transform(number_in);
+    if (!size) return std::unexpected(size.error());
     total += *size;
-    if (total > kLargestMessage) return tl::unexpected(Failure::kGarbled);
+    if (total > kLargestMessage) return std::unexpected(Failure::kGarbled);
     auto part = receive_bytes(*size, timeout);
-    if (!part) return tl::unexpected(part.error());
+    if (!part) return std::unexpected(part.error());
     message.push_back(std::move(*part));
   }
   return message;

@@ -5,10 +5,10 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 namespace harness {
@@ -26,14 +26,14 @@ class Channel {
   // The channel does not close the descriptors. If `output` is not a socket, the caller must ignore SIGPIPE.
   Channel(int input, int output) : input_(input), output_(output) {}
 
-  tl::expected<void, Failure> send(const Message& message, Timeout timeout = {}) const;
-  tl::expected<Message, Failure> receive(Timeout timeout = {}) const;
+  std::expected<void, Failure> send(const Message& message, Timeout timeout = {}) const;
+  std::expected<Message, Failure> receive(Timeout timeout = {}) const;
   bool readable() const;  // a message has begun to arrive, or the other end is gone
   int input() const { return input_; }
 
   // These send and receive raw bytes, for the handshake before the first message.
-  tl::expected<void, Failure> send_bytes(std::string_view bytes, Timeout timeout) const;
-  tl::expected<std::string, Failure> receive_bytes(size_t count, Timeout timeout) const;
+  std::expected<void, Failure> send_bytes(std::string_view bytes, Timeout timeout) const;
+  std::expected<std::string, Failure> receive_bytes(size_t count, Timeout timeout) const;
 
  private:
   int input_;

@@ -46,7 +46,7 @@ int await_connection(const Fd& socket, std::chrono::steady_clock::time_point dea
 
 }  // namespace
 
-tl::expected<std::vector<std::string>, std::string> own_addresses() {
+std::expected<std::vector<std::string>, std::string> own_addresses() {
   ifaddrs* first = nullptr;
   if (getifaddrs(&first) != 0) return errno_error("listing the addresses");
   std::vector<std::string> addresses;
@@ -63,7 +63,7 @@ tl::expected<std::vector<std::string>, std::string> own_addresses() {
   return addresses;
 }
 
-tl::expected<Fd, std::string> listen_at(const std::string& address, uint16_t port) {
+std::expected<Fd, std::string> listen_at(const std::string& address, uint16_t port) {
   const SocketAddress at = socket_address(address, port);
   Fd listener = socket_for(at);
   const int yes = 1;

@@ -3,8 +3,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <utility>
 #include <vector>
 
@@ -15,11 +15,11 @@ namespace harness {
 inline bool is_loopback(const std::string& address) { return address.starts_with("127.") || address == "::1"; }
 
 // The IPv4 and IPv6 addresses of all interfaces, without those of the loopback.
-tl::expected<std::vector<std::string>, std::string> own_addresses();
+std::expected<std::vector<std::string>, std::string> own_addresses();
 
 // The kernel completes TCP connections to the address for as long as the result lives. The result is no descriptor if
 // this machine cannot use the address.
-tl::expected<Fd, std::string> listen_at(const std::string& address, uint16_t port);
+std::expected<Fd, std::string> listen_at(const std::string& address, uint16_t port);
 
 // Tries a TCP connection for each route, all at once, and returns the errno of each: 0 if it connected. A route is a
 // source address (empty: the kernel chooses) and a destination.

@@ -14,7 +14,7 @@ NamedProcesses::~NamedProcesses() {
 
 Status NamedProcesses::start(const std::string& name, const std::vector<std::string>& argv, const std::string& log,
                              Subprocess::Options options) {
-  const auto failed = [&name](const std::string& why) { return tl::make_unexpected(name + ": " + why); };
+  const auto failed = [&name](const std::string& why) { return std::unexpected(name + ": " + why); };
   const Fd output = open_to_append(log.c_str());
   if (!output) return failed(errno_text(log));
   const Fd nothing = open_to_read("/dev/null");
@@ -28,14 +28,14 @@ Status NamedProcesses::start(const std::string& name, const std::vector<std::str
   return {};
 }
 
-tl::expected<uint64_t, std::string> NamedProcesses::signal(const std::string& name, Machine::Signal signal) {
+std::expected<uint64_t, std::string> NamedProcesses::signal(const std::string& name, Machine::Signal signal) {
   const auto found = running_.find(name);
   if (found == running_.end()) return 0;
   Process& process = found->second;
   uint64_t reached = 0;
   switch (signal) {
     case Machine::Signal::kPause:
-      return process.subprocess.pause().map_error([&name](const std::string& why) { return name + ": " + why; });
+      return process.subprocess.pause().transform_error([&name](const std::string& why) { return name + ": " + why; });
     case Machine::Signal::kKill:
       process.told_to_die = true;
       return process.subprocess.signal(SIGKILL);
@@ -117,7 +117,7 @@ Status NamedProcesses::remove(const std::string& name) {
   const bool stopped = process.told_to_stop && (end.signal == 0 || end.signal == SIGTERM);
   on_end_({.host = name, .code = end.code, .signal = end.signal, .expected = killed || stopped, .why = why});
   if (!end.survivors) return {};
-  return tl::make_unexpected(
+  return std::unexpected(
       fmt::format("{}: a process still exists {} s after SIGKILL", name, Subprocess::kSignalLimit.count()));
 }
 

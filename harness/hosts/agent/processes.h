@@ -6,10 +6,10 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <map>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/subprocess.h"
@@ -29,7 +29,7 @@ class NamedProcesses {
   // Starts a process. Its standard streams are set by this method, whatever `options` says about them.
   Status start(const std::string& name, const std::vector<std::string>& argv, const std::string& log,
                Subprocess::Options options);
-  tl::expected<uint64_t, std::string> signal(const std::string& name, Machine::Signal signal);
+  std::expected<uint64_t, std::string> signal(const std::string& name, Machine::Signal signal);
   Status finish(const std::string& name, std::chrono::milliseconds grace);
   pid_t pid(const std::string& name) const;
   std::vector<pid_t> tree(const std::string& name) const;  // the process and its descendants

@@ -50,11 +50,11 @@ void copy_layer(const std::filesystem::path& upper, const std::filesystem::path&
 }
 
 // Runs in a copy of the harness. It tells the harness when it has a user namespace, and waits for its ids.
-tl::expected<View, std::string> make_own_view(const GuardScope& scope, int harness) {
+std::expected<View, std::string> make_own_view(const GuardScope& scope, int harness) {
   const uid_t user = ::geteuid();
   const gid_t group = ::getegid();
   if (::unshare(CLONE_NEWNS) != 0) {
-    if (::unshare(CLONE_NEWUSER | CLONE_NEWNS) != 0) return tl::unexpected(why_no_namespaces(errno));
+    if (::unshare(CLONE_NEWUSER | CLONE_NEWNS) != 0) return std::unexpected(why_no_namespaces(errno));
     send_parcel(harness, "u");
     receive_parcel(harness, 1);
     if (!keep_own_ids(user, group)) return errno_error("using a user namespace");
@@ -99,7 +99,7 @@ std::string refusal_to_start(const std::string& why) {
 FileGuard::Made FileGuard::create(const std::optional<GuardScope>& scope) {
   if (!scope) return FileGuard();
   auto ends = open_socket_pair(SOCK_SEQPACKET);
-  if (!ends) return tl::unexpected(ends.error());
+  if (!ends) return std::unexpected(ends.error());
   const auto make = [&] {
     const auto view = make_own_view(*scope, ends->theirs.get());
     send_parcel(ends->theirs.get(), view ? "+" + view->descriptors() : "-" + view.error());
@@ -107,7 +107,7 @@ FileGuard::Made FileGuard::create(const std::optional<GuardScope>& scope) {
     return 0;
   };
   auto maker = Subprocess::start_copy(make, {});
-  if (!maker) return tl::unexpected(maker.error());
+  if (!maker) return std::unexpected(maker.error());
   ends->theirs.close();
   const pid_t id = maker->started().value_or(0);
   std::string told = receive_parcel(ends->ours.get(), PATH_MAX).text;
@@ -119,7 +119,7 @@ FileGuard::Made FileGuard::create(const std::optional<GuardScope>& scope) {
     told = receive_parcel(ends->ours.get(), PATH_MAX).text;
   }
   if (told.empty()) told = "-the process that makes the overlays has ended";
-  Made guard = told[0] == '+' ? adopt(id, told.substr(1), *scope) : tl::unexpected(told.substr(1));
+  Made guard = told[0] == '+' ? adopt(id, told.substr(1), *scope) : std::unexpected(told.substr(1));
   if (!guard) return read_only(*scope, {}, guard.error());
   guard->user_namespace_ = std::move(user_namespace);
   return guard;
@@ -128,7 +128,7 @@ FileGuard::Made FileGuard::create(const std::optional<GuardScope>& scope) {
 FileGuard::Made FileGuard::read_only(const GuardScope& scope, const GuardScope::Paths& data,
                                      const std::string& why_no_view) {
   // A program that Landlock restricts cannot mount its image.
-  if (!scope.images.empty()) return tl::unexpected(refusal_to_start(why_no_view));
+  if (!scope.images.empty()) return std::unexpected(refusal_to_start(why_no_view));
   FileGuard guard;
   guard.temporary_ = std::make_unique<Scratch>("tmp");
   ::chmod(guard.temporary_->path().c_str(), 01777);  // a program may become another user
@@ -136,7 +136,7 @@ FileGuard::Made FileGuard::read_only(const GuardScope& scope, const GuardScope::
   writable.insert(writable.end(), data.begin(), data.end());
   writable.push_back(guard.temporary_->path());
   auto rules = make_write_rules(writable, !data.empty());
-  if (!rules) return tl::unexpected(refusal_to_start(why_no_view + "; " + rules.error()));
+  if (!rules) return std::unexpected(refusal_to_start(why_no_view + "; " + rules.error()));
   guard.write_rules_ = std::move(*rules);
   guard.why_read_only_ = why_no_view;
   return guard;

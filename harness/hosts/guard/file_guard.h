@@ -42,7 +42,7 @@ std::string refusal_to_start(const std::string& why);
 // Destroy it after the programs in its view have ended.
 class FileGuard {
  public:
-  using Made = tl::expected<FileGuard, std::string>;
+  using Made = std::expected<FileGuard, std::string>;
 
   FileGuard() = default;  // protects nothing, because nobody asked for it
   // Makes a view for programs that have no {data}, or else calls read_only(). Without a scope it protects nothing.

@@ -12,10 +12,10 @@ GuardedPrograms::~GuardedPrograms() {
                first_paths(written).c_str(), kMayChangeVariable);
 }
 
-tl::expected<std::unique_ptr<LineProgram>, std::string> GuardedPrograms::start(const std::vector<std::string>& argv,
-                                                                               std::chrono::milliseconds timeout,
-                                                                               LineProgram::Options options) const {
-  if (!guard_) return tl::unexpected(guard_.error());
+std::expected<std::unique_ptr<LineProgram>, std::string> GuardedPrograms::start(const std::vector<std::string>& argv,
+                                                                                std::chrono::milliseconds timeout,
+                                                                                LineProgram::Options options) const {
+  if (!guard_) return std::unexpected(guard_.error());
   options.enclosure = guard_->enclosure();
   return LineProgram::start(argv, timeout, std::move(options));
 }

@@ -20,9 +20,9 @@ class GuardedPrograms {
   ~GuardedPrograms();  // names what they wrote on standard error
 
   // As LineProgram::start(). It also fails if the program cannot be confined.
-  tl::expected<std::unique_ptr<LineProgram>, std::string> start(const std::vector<std::string>& argv,
-                                                                std::chrono::milliseconds timeout,
-                                                                LineProgram::Options options) const;
+  std::expected<std::unique_ptr<LineProgram>, std::string> start(const std::vector<std::string>& argv,
+                                                                 std::chrono::milliseconds timeout,
+                                                                 LineProgram::Options options) const;
 
  private:
   const FileGuard::Made guard_;

@@ -60,9 +60,9 @@ class ViewBuilder {
   explicit ViewBuilder(const GuardScope& scope) : scope_(scope), mount_points_(read_mount_points()) {}
 
   // Moves this process into the view, and returns the root of the layers.
-  tl::expected<Fd, std::string> build(const GuardScope::Paths& of_nodes) {
+  std::expected<Fd, std::string> build(const GuardScope::Paths& of_nodes) {
     const GuardScope::Paths foreign = knows_other_users() ? GuardScope::Paths() : find_writable_among_foreign(scope_);
-    if (Status entered = enter_layers(); !entered) return tl::unexpected(entered.error());
+    if (Status entered = enter_layers(); !entered) return std::unexpected(entered.error());
     Fd layers = open_to_read("/");
     privileged_ = ::setxattr("/", "trusted.probe", "", 0, 0) == 0;
     for (const fs::path& path : foreign) make_stand_in(path);
@@ -75,7 +75,7 @@ class ViewBuilder {
     for (const fs::path& path : of_nodes) done = done.and_then([&] { return pass(path); });
     // No connection reaches a socket through an overlay.
     for (const fs::path& path : scope_.sockets) done = done.and_then([&] { return pass_read_only(path); });
-    if (!done) return tl::unexpected(done.error());
+    if (!done) return std::unexpected(done.error());
     if (::chdir("/view") != 0 || ::syscall(SYS_pivot_root, ".", ".") != 0 || ::umount2(".", MNT_DETACH) != 0)
       return errno_error("entering the overlays");
     return layers;
@@ -92,7 +92,7 @@ class ViewBuilder {
   static Status enter_layers() {
     if (::unshare(CLONE_NEWNS) != 0 || ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
         ::mount("layers", "/proc", "tmpfs", 0, "mode=755") != 0 || ::chdir("/proc") != 0)
-      return tl::unexpected(errno_text("mounting a tmpfs") + container_remedy("--security-opt apparmor=unconfined"));
+      return std::unexpected(errno_text("mounting a tmpfs") + container_remedy("--security-opt apparmor=unconfined"));
     for (const char* folder : {"machine", "view", "proc", kOverlays}) ::mkdir(folder, 0755);
     if (::syscall(SYS_pivot_root, ".", "machine") != 0) return errno_error("pivot_root");
     if (::mount("/machine/proc", "/proc", nullptr, MS_BIND | MS_REC, nullptr) != 0) return errno_error("binding /proc");
@@ -201,10 +201,10 @@ class ViewBuilder {
   int overlays_ = 0;
 };
 
-tl::expected<View, std::string> enter_new_view(const GuardScope& scope, const View::Nodes& nodes) {
+std::expected<View, std::string> enter_new_view(const GuardScope& scope, const View::Nodes& nodes) {
   auto layers = ViewBuilder(scope).build(nodes.are_on_machine ? nodes.folders : GuardScope::Paths());
-  if (!layers) return tl::unexpected(layers.error());
-  if (Status prepared = nodes.prepare ? nodes.prepare() : Status(); !prepared) return tl::unexpected(prepared.error());
+  if (!layers) return std::unexpected(layers.error());
+  if (Status prepared = nodes.prepare ? nodes.prepare() : Status(); !prepared) return std::unexpected(prepared.error());
   View view{std::move(*layers), open_own_mounts(), {}};
   for (const fs::path& own : nodes.folders) {
     const auto is_safe = [&own](const fs::path& folder) { return folder == own || make_read_only(folder); };
@@ -218,7 +218,7 @@ tl::expected<View, std::string> enter_new_view(const GuardScope& scope, const Vi
 
 }  // namespace
 
-tl::expected<View, std::string> View::create(const GuardScope& scope, const Nodes& nodes) {
+std::expected<View, std::string> View::create(const GuardScope& scope, const Nodes& nodes) {
   const Fd home = open_own_mounts(), working_directory(::open(".", O_PATH | O_CLOEXEC));
   const Fd root(::open("/", O_PATH | O_CLOEXEC));
   // setns(2) also leaves a chroot.

@@ -15,9 +15,9 @@
 // The calling process must have one thread, and a mount namespace of its own.
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/system_calls.h"
@@ -43,7 +43,7 @@ struct View {
     std::function<bool()> prepare_each = nullptr;  // runs in the namespace of each node; a failure sets errno
   };
   // The caller is back in its own namespace afterwards.
-  static tl::expected<View, std::string> create(const GuardScope& scope, const Nodes& nodes);
+  static std::expected<View, std::string> create(const GuardScope& scope, const Nodes& nodes);
 
   std::string descriptors() const;  // their numbers, for FileGuard::adopt()
 };

@@ -73,7 +73,7 @@ Status mount_own_files(const ImageLaunch& launch, const fs::path& root) {
     const fs::path link = root.native() + kLinkToData + part, volume = mounts[path] = launch.data / part;
     // A command must not put mount points into a folder that its node has yet to fill.
     if (launch.joins_node && !(entry_status(link) && entry_status(volume)))
-      return tl::unexpected(std::string("the node has not started yet"));
+      return std::unexpected(std::string("the node has not started yet"));
     if (launch.joins_node) continue;
     if (Status filled = fill_new_volume(volume, in_image(root, path), launch.user); !filled) return filled;
     (void)!::symlink(path.c_str(), link.c_str());  // a restart finds it there

@@ -23,9 +23,9 @@ namespace {
 namespace fs = std::filesystem;
 using Archive = std::unique_ptr<archive, int (*)(archive*)>;
 
-tl::unexpected<std::string> archive_error(const Archive& failed) {
+std::unexpected<std::string> archive_error(const Archive& failed) {
   const char* text = archive_error_string(failed.get());
-  return tl::unexpected(std::string(text == nullptr ? "it ends too early" : text));
+  return std::unexpected(std::string(text == nullptr ? "it ends too early" : text));
 }
 
 // Works on the root of this process.
@@ -43,7 +43,7 @@ class LayerWriter {
       if (result != ARCHIVE_OK && result != ARCHIVE_WARN) return archive_error(layer);
       const char* given = archive_entry_pathname(entry);
       const std::string name = given == nullptr ? "" : given;
-      if (Status added = add(layer, entry, name); !added) return tl::unexpected(name + ": " + added.error());
+      if (Status added = add(layer, entry, name); !added) return std::unexpected(name + ": " + added.error());
     }
     return archive_write_close(disk_.get()) == ARCHIVE_OK ? Status() : archive_error(disk_);
   }
@@ -52,7 +52,7 @@ class LayerWriter {
   Status add(const Archive& layer, archive_entry* entry, const fs::path& given) {
     constexpr std::string_view kWhiteout = ".wh.", kOpaque = ".wh..wh..opq";
     if (std::count(given.begin(), given.end(), "..") > 0)
-      return tl::unexpected(std::string("this name leads out of the image"));
+      return std::unexpected(std::string("this name leads out of the image"));
     fs::path path = ("/" / given).lexically_normal();
     if (!path.has_filename()) path = path.parent_path();
     const std::string name = path.filename();
@@ -61,7 +61,7 @@ class LayerWriter {
     if (name == kOpaque) return remove_older_in(folder);
     if (name.starts_with(kWhiteout)) {
       const std::string hidden = name.substr(kWhiteout.size());
-      if (hidden.empty() || hidden == "." || hidden == "..") return tl::unexpected(std::string("it names no file"));
+      if (hidden.empty() || hidden == "." || hidden == "..") return std::unexpected(std::string("it names no file"));
       return remove_older(folder / hidden);
     }
     const mode_t type = archive_entry_filetype(entry);
@@ -79,7 +79,7 @@ class LayerWriter {
     std::error_code error;
     if (added_.contains(path)) return is_directory(symlink_status(path, error)) ? remove_older_in(path) : Status();
     if (entry_status(path)) remove_all(path, error);
-    return error ? tl::unexpected(error.message()) : Status();
+    return error ? std::unexpected(error.message()) : Status();
   }
 
   Status remove_older_in(const fs::path& folder) const {
@@ -134,11 +134,11 @@ Status extract_layer(const fs::path& file, const fs::path& folder) {
     return done ? 0 : 1;
   };
   auto copy = Command::start({.function = extract});
-  if (!copy) return tl::unexpected(copy.error());
+  if (!copy) return std::unexpected(copy.error());
   const Finished end = copy->wait();
   if (end.exit_code == 0) return {};
-  return tl::unexpected(end.output.empty() ? fmt::format("extracting it ended with code {}", end.exit_code)
-                                           : end.output);
+  return std::unexpected(end.output.empty() ? fmt::format("extracting it ended with code {}", end.exit_code)
+                                            : end.output);
 }
 
 }  // namespace harness

@@ -4,7 +4,7 @@
 namespace harness {
 
 Status extract_layer(const std::filesystem::path& /*file*/, const std::filesystem::path& /*folder*/) {
-  return tl::unexpected(
+  return std::unexpected(
       std::string("this harness was built without libarchive: install libarchive-dev, and build again"));
 }
 

@@ -46,12 +46,12 @@ std::vector<std::vector<std::string>> account_lines(const fs::path& file) {
 }
 
 // Returns what `harness-image unpack` prints: the image's folder in the cache.
-tl::expected<std::string, std::string> run_unpacker(const std::string& source, const fs::path& folder) {
+std::expected<std::string, std::string> run_unpacker(const std::string& source, const fs::path& folder) {
   if (::access(image_program().c_str(), X_OK) != 0) return errno_error(image_program().string());
   auto pipe = open_pipe();
-  if (!pipe) return tl::unexpected(pipe.error());
+  if (!pipe) return std::unexpected(pipe.error());
   auto unpacker = Subprocess::start({image_program(), "unpack", source, folder}, {.output = pipe->writer.get()});
-  if (!unpacker) return tl::unexpected(unpacker.error());
+  if (!unpacker) return std::unexpected(unpacker.error());
   pipe->writer.close();
   std::string output;
   char part[4096];
@@ -60,7 +60,7 @@ tl::expected<std::string, std::string> run_unpacker(const std::string& source, c
   const Subprocess::End end = unpacker->wait();
   if (output.ends_with('\n')) output.pop_back();
   if (end.code == 0 && end.signal == 0) return output;
-  return tl::unexpected(output.empty() ? "harness-image ended before it had unpacked " + source : output);
+  return std::unexpected(output.empty() ? "harness-image ended before it had unpacked " + source : output);
 }
 
 // Builders write null for what is not set.
@@ -94,19 +94,19 @@ Image configured_image(const fs::path& root, const nlohmann::json& file) {
 
 }  // namespace
 
-tl::expected<Image, std::string> load_image(const std::string& source, const fs::path& folder) {
+std::expected<Image, std::string> load_image(const std::string& source, const fs::path& folder) {
   std::error_code ignored;
   const fs::path path = folder / source;
   const bool is_layout = exists(path / "manifest.json", ignored) || exists(path / "oci-layout", ignored);
   if (is_directory(path, ignored) && !is_layout) return Image{canonical(path, ignored)};
   const auto unpacked = run_unpacker(source, folder);
-  if (!unpacked) return tl::unexpected(unpacked.error());
+  if (!unpacked) return std::unexpected(unpacked.error());
   const auto config = read_file(fs::path(*unpacked) / kImageConfig);
-  if (!config) return tl::unexpected(config.error());
+  if (!config) return std::unexpected(config.error());
   try {
     return configured_image(fs::path(*unpacked) / kImageRoot, nlohmann::json::parse(*config));
   } catch (const nlohmann::json::exception& error) {
-    return tl::unexpected(fmt::format("the configuration of {} is malformed: {}", source, error.what()));
+    return std::unexpected(fmt::format("the configuration of {} is malformed: {}", source, error.what()));
   }
 }
 
@@ -115,7 +115,7 @@ fs::path in_image(const fs::path& root, const fs::path& path) {
   return on_machine(resolve_links("/" / path, on_machine));
 }
 
-tl::expected<ImageUser, std::string> find_image_user(const fs::path& root, const std::string& user) {
+std::expected<ImageUser, std::string> find_image_user(const fs::path& root, const std::string& user) {
   constexpr size_t kName = 0, kId = 2, kGroup = 3, kMembers = 3, kHome = 5;
   std::vector<std::string> wanted = split_at(':', user);
   wanted.resize(2);
@@ -128,13 +128,13 @@ tl::expected<ImageUser, std::string> find_image_user(const fs::path& root, const
   const bool is_listed = account != users.end();
   const auto id = whole_number<uid_t>(is_listed ? (*account)[kId] : wanted[0]);
   if (!id)
-    return tl::unexpected(fmt::format("the image has no user {}: name one of its users, or a number", wanted[0]));
+    return std::unexpected(fmt::format("the image has no user {}: name one of its users, or a number", wanted[0]));
   ImageUser found{*id};
   if (is_listed && !(*account)[kHome].empty()) found.home = (*account)[kHome];
   if (!wanted[1].empty()) {
     const auto line = find(groups, wanted[1]);
     const auto group = whole_number<gid_t>(line != groups.end() ? (*line)[kId] : wanted[1]);
-    if (!group) return tl::unexpected(fmt::format("the image has no group {}: name one of its groups", wanted[1]));
+    if (!group) return std::unexpected(fmt::format("the image has no group {}: name one of its groups", wanted[1]));
     found.groups = {*group};
   } else if (is_listed) {
     found.groups = {whole_number<gid_t>((*account)[kGroup]).value_or(0)};

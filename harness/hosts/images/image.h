@@ -4,9 +4,9 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 namespace harness {
@@ -26,7 +26,7 @@ struct Image {
 
 // `source` is a path relative to `folder`, or a name that Docker or Podman has. Unpacks the image unless it is in the
 // cache, and reports the progress of that on standard error.
-tl::expected<Image, std::string> load_image(const std::string& source, const std::filesystem::path& folder);
+std::expected<Image, std::string> load_image(const std::string& source, const std::filesystem::path& folder);
 
 // Returns the machine's path to `path` in the image at `root`. Links are followed inside the image.
 std::filesystem::path in_image(const std::filesystem::path& root, const std::filesystem::path& path);
@@ -37,7 +37,7 @@ struct ImageUser {
   std::string home = "/";
 };
 // Looks `user`, written as in Image::user, up in the image's own /etc/passwd and /etc/group.
-tl::expected<ImageUser, std::string> find_image_user(const std::filesystem::path& root, const std::string& user);
+std::expected<ImageUser, std::string> find_image_user(const std::filesystem::path& root, const std::string& user);
 
 // True if this process can give files to other users and become one: it is root, and not only of one mapped id.
 bool has_other_users();

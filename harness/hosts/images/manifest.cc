@@ -24,11 +24,11 @@ using Json = nlohmann::json;
 // The JSON library throws, so the functions that walk the files do too. read_manifest() catches both.
 using Unusable = std::runtime_error;
 
-tl::expected<std::string, std::string> digest_of(const fs::path& file) {
+std::expected<std::string, std::string> digest_of(const fs::path& file) {
   constexpr size_t kDigits = 64;
   const std::string program = find_program("sha256sum");
-  if (program.empty()) return tl::unexpected(std::string("sha256sum is not on PATH: install the package coreutils"));
-  return run_command({.argv = {program, "--zero", "--", file}}).map([](const std::string& line) {
+  if (program.empty()) return std::unexpected(std::string("sha256sum is not on PATH: install the package coreutils"));
+  return run_command({.argv = {program, "--zero", "--", file}}).transform([](const std::string& line) {
     return line.substr(0, kDigits);
   });
 }
@@ -229,23 +229,23 @@ class LayoutReader {
 
 }  // namespace
 
-tl::expected<ImageManifest, std::string> read_manifest(const fs::path& layout) {
+std::expected<ImageManifest, std::string> read_manifest(const fs::path& layout) {
   try {
     return LayoutReader(layout).read();
   } catch (const Json::exception& error) {
-    return tl::unexpected(fmt::format("its manifest is damaged ({}): save the image again", error.what()));
+    return std::unexpected(fmt::format("its manifest is damaged ({}): save the image again", error.what()));
   } catch (const Unusable& error) {
-    return tl::unexpected(std::string(error.what()));
+    return std::unexpected(std::string(error.what()));
   }
 }
 
 // Most compressed layers are named by the digest of their compressed bytes.
 Status verify_layer(const ImageManifest::Layer& layer, const fs::path& scratch) {
   const auto digest = digest_of(layer.file);
-  if (!digest) return tl::unexpected(digest.error());
+  if (!digest) return std::unexpected(digest.error());
   if (*digest == layer.digest || layer.file.filename().native().starts_with(*digest)) return {};
   if (decompress(layer.file, scratch) && digest_of(scratch) == layer.digest) return {};
-  return tl::unexpected(std::string("it does not match its digest: save the image again"));
+  return std::unexpected(std::string("it does not match its digest: save the image again"));
 }
 
 }  // namespace harness

@@ -1,9 +1,9 @@
 // Finds the parts of an image in an OCI layout, or in the extracted archive of `docker save`.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/system_calls.h"
@@ -21,7 +21,7 @@ struct ImageManifest {
 };
 
 // Chooses the image for this machine. Digests are SHA-256, in hexadecimal digits.
-tl::expected<ImageManifest, std::string> read_manifest(const std::filesystem::path& layout);
+std::expected<ImageManifest, std::string> read_manifest(const std::filesystem::path& layout);
 
 // Reads the whole file, and compares its digest. It may write the uncompressed archive to the file `scratch`.
 Status verify_layer(const ImageManifest::Layer& layer, const std::filesystem::path& scratch);

@@ -70,8 +70,8 @@ Status mount_places(const ImageSetup& images, const std::vector<std::string>& no
   if (images.roots().empty()) return {};
   ::mkdir(places.c_str(), 0755);
   if (::mount("images", places.c_str(), "tmpfs", 0, "mode=700") != 0) {
-    return tl::unexpected(errno_text("mounting a tmpfs for the images") +
-                          container_remedy("--security-opt apparmor=unconfined"));
+    return std::unexpected(errno_text("mounting a tmpfs for the images") +
+                           container_remedy("--security-opt apparmor=unconfined"));
   }
   Status mounted = images.of_clients.empty() ? Status() : mount_root(images.of_clients, places / kPlaceOfClients);
   for (size_t i = 0; mounted && !images.of_nodes.empty() && i < nodes.size(); ++i) {

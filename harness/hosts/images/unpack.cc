@@ -21,20 +21,20 @@ namespace harness {
 namespace {
 
 namespace fs = std::filesystem;
-using Unpacked = tl::expected<fs::path, std::string>;
+using Unpacked = std::expected<fs::path, std::string>;
 
 // Owners are only kept with root, so such images are stored apart.
 Unpacked create_cache() {
   const char *caches = std::getenv("XDG_CACHE_HOME"), *home = std::getenv("HOME");
   const bool is_named = caches != nullptr && caches[0] == '/';
-  if (!is_named && home == nullptr) return tl::unexpected(std::string("set HOME or XDG_CACHE_HOME, for the cache"));
+  if (!is_named && home == nullptr) return std::unexpected(std::string("set HOME or XDG_CACHE_HOME, for the cache"));
   const fs::path all = (is_named ? fs::path(caches) : fs::path(home) / ".cache") / "dynamocs/images";
   const fs::path cache = all / (has_other_users() ? "with-owners" : "without-owners");
   std::error_code error;
   create_directories(cache, error);
   if (!error) permissions(cache, fs::perms::owner_all, error);  // images contain set-user-id programs
   if (!error) return canonical(cache);
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("creating the cache {}: {}; set XDG_CACHE_HOME to another folder", cache.string(), error.message()));
 }
 
@@ -43,16 +43,16 @@ Status act_as_root() {
   const uid_t user = ::geteuid();
   const gid_t group = ::getegid();
   if (user == 0) return {};
-  if (::unshare(CLONE_NEWUSER) != 0) return tl::unexpected(why_no_namespaces(errno));
+  if (::unshare(CLONE_NEWUSER) != 0) return std::unexpected(why_no_namespaces(errno));
   return become_root_inside(user, group);
 }
 
 // Returns the engine's output, or the first line of its complaint.
-tl::expected<std::string, std::string> ask_engine(const std::vector<std::string>& argv) {
+std::expected<std::string, std::string> ask_engine(const std::vector<std::string>& argv) {
   auto command = Command::start({.argv = argv, .errors_apart = true});
-  if (!command) return tl::unexpected(command.error());
+  if (!command) return std::unexpected(command.error());
   const Finished end = command->wait();
-  if (end.exit_code != 0) return tl::unexpected(end.errors.substr(0, end.errors.find('\n')));
+  if (end.exit_code != 0) return std::unexpected(end.errors.substr(0, end.errors.find('\n')));
   return end.output;
 }
 
@@ -69,11 +69,11 @@ class Unpacker {
 
   Unpacked from_layout(const fs::path& layout) {
     const auto manifest = read_manifest(layout);
-    if (!manifest) return tl::unexpected(manifest.error());
+    if (!manifest) return std::unexpected(manifest.error());
     fs::path done = cache_ / manifest->digest;
     const fs::path image = partial_ / "image";
     if (exists(done)) return done;
-    if (Status ready = take_turn().and_then(act_as_root); !ready) return tl::unexpected(ready.error());
+    if (Status ready = take_turn().and_then(act_as_root); !ready) return std::unexpected(ready.error());
     if (exists(done)) return done;
     remove_all(image);
     create_directories(image / kImageRoot);
@@ -83,7 +83,7 @@ class Unpacker {
       const Status added = verify_layer(layer, partial_ / "layer.tar").and_then([&] {
         return extract_layer(layer.file, image / kImageRoot);
       });
-      if (!added) return tl::unexpected(fmt::format("layer {}: {}", i + 1, added.error()));
+      if (!added) return std::unexpected(fmt::format("layer {}: {}", i + 1, added.error()));
     }
     copy_file(manifest->config, image / kImageConfig);
     if (::syncfs(lock_.get()) != 0) return errno_error("syncing " + image.string());
@@ -113,15 +113,16 @@ class Unpacker {
       all_answer = all_answer && ask_engine({program, "version"});
     }
     if (!all_answer) {
-      return tl::unexpected(
+      return std::unexpected(
           "there is no such file, and an engine cannot be asked for the image: start the engine, get the right to use "
           "it (for Docker, join the group docker), or name an archive of `docker save`" +
           answers);
     }
     if (!answers.empty()) {
-      return tl::unexpected("there is no such file, and no engine has such an image: pull or build it first" + answers);
+      return std::unexpected("there is no such file, and no engine has such an image: pull or build it first" +
+                             answers);
     }
-    return tl::unexpected(
+    return std::unexpected(
         std::string("there is no such file, and neither docker nor podman is on PATH: install one of "
                     "them, or name an archive of `docker save`"));
   }
@@ -143,7 +144,7 @@ class Unpacker {
 
   Unpacked remembered_by(const fs::path& link, const std::function<Unpacked()>& unpack) {
     if (exists(link)) return canonical(link);
-    if (Status ready = take_turn(); !ready) return tl::unexpected(ready.error());
+    if (Status ready = take_turn(); !ready) return std::unexpected(ready.error());
     if (exists(link)) return canonical(link);
     Unpacked image = unpack();
     std::error_code ignored;
@@ -153,13 +154,13 @@ class Unpacker {
   }
 
   Unpacked from_archive(const fs::path& file) {
-    if (Status ready = act_as_root(); !ready) return tl::unexpected(ready.error());
+    if (Status ready = act_as_root(); !ready) return std::unexpected(ready.error());
     const fs::path layout = partial_ / "layout";
     remove_all(layout);
     create_directory(layout);
     report("reading the archive, " + size_of(file));
     if (const Status extracted = extract_layer(file, layout); !extracted)
-      return tl::unexpected(fmt::format("cannot extract the archive ({}): save the image again", extracted.error()));
+      return std::unexpected(fmt::format("cannot extract the archive ({}): save the image again", extracted.error()));
     return from_layout(layout);
   }
 
@@ -167,13 +168,13 @@ class Unpacker {
   Unpacked from_engine(const std::string& program, const std::string& id) {
     const std::string digits = id.substr(id.find(':') + 1);
     if (digits.empty() || digits.find_first_not_of("0123456789abcdef") != std::string::npos)
-      return tl::unexpected(fmt::format("{} printed \"{}\" instead of the image's id", program, id));
+      return std::unexpected(fmt::format("{} printed \"{}\" instead of the image's id", program, id));
     return remembered_by(cache_ / ("id-" + digits), [&]() -> Unpacked {
       const fs::path file = partial_ / "saved.tar";
       remove(file);
       report("exporting it from " + program);
       const auto saved = ask_engine({program, "save", "--output", file, id});
-      if (!saved) return tl::unexpected(fmt::format("{} save failed: {}", program, saved.error()));
+      if (!saved) return std::unexpected(fmt::format("{} save failed: {}", program, saved.error()));
       return from_archive(file);
     });
   }
@@ -191,16 +192,16 @@ bool is_meant_as_path(const std::string& source) {
 
 }  // namespace
 
-tl::expected<fs::path, std::string> unpack_image(const std::string& source, const fs::path& folder) try {
+std::expected<fs::path, std::string> unpack_image(const std::string& source, const fs::path& folder) try {
   ::umask(022);
   const Unpacked cache = create_cache();
-  if (!cache) return tl::unexpected(cache.error());
+  if (!cache) return std::unexpected(cache.error());
   Unpacker unpacker(source, *cache);
   const fs::path path = absolute(folder / source);
   if (is_directory(path)) return unpacker.from_layout(path);
   return exists(path) || is_meant_as_path(source) ? unpacker.from_file(path) : unpacker.from_engines();
 } catch (const fs::filesystem_error& error) {
-  return tl::unexpected(fmt::format("{}: {}", error.path1().string(), error.code().message()));
+  return std::unexpected(fmt::format("{}: {}", error.path1().string(), error.code().message()));
 }
 
 }  // namespace harness

@@ -39,9 +39,9 @@ Address offset_of_kernel_function() {
 
 // Starts the child process. The child waits until the tracer has attached, because the system calls that its seccomp
 // filter traps would fail without a tracer. No Subprocess object is needed, because the child dies with its tracer.
-tl::expected<pid_t, std::string> start_traced(const std::function<int()>& execute) {
+std::expected<pid_t, std::string> start_traced(const std::function<int()>& execute) {
   auto traced = open_pipe();
-  if (!traced) return tl::make_unexpected(traced.error());
+  if (!traced) return std::unexpected(traced.error());
   const pid_t child = fork();
   if (child < 0) return errno_error("fork");
   if (child == 0) {
@@ -70,7 +70,7 @@ class ClockTracer {
   ClockTracer(const Fd& file, std::shared_ptr<const ClockErrorPage> page, Address kernel_function)
       : file_(file), page_(std::move(page)), kernel_function_(kernel_function) {}
 
-  tl::expected<int, std::string> follow(pid_t program) {
+  std::expected<int, std::string> follow(pid_t program) {
     std::optional<int> end;  // of the program
     while (true) {
       const auto [id, status] = Tracee::await_any();
@@ -78,7 +78,7 @@ class ClockTracer {
       if (id < 0) return errno_error("waitpid");
       if (WIFSTOPPED(status)) {
         Tracee thread(id);
-        if (const Status handled = handle_stop(thread, status); !handled) return tl::make_unexpected(handled.error());
+        if (const Status handled = handle_stop(thread, status); !handled) return std::unexpected(handled.error());
         continue;
       }
       forget(id);
@@ -93,7 +93,7 @@ class ClockTracer {
     constexpr int kCallReturns = SIGTRAP | 0x80;
     const int event = status >> 16;
     const int signal = WSTOPSIG(status);
-    if (event == PTRACE_EVENT_EXEC) return replace_vdso(thread).map([&thread] { thread.resume(); });
+    if (event == PTRACE_EVENT_EXEC) return replace_vdso(thread).transform([&thread] { thread.resume(); });
     if (event == PTRACE_EVENT_SECCOMP) {
       begin_wait(thread);
     } else if (signal == kCallReturns) {
@@ -134,9 +134,9 @@ class ClockTracer {
     process.load_registers();
     const Status replaced = process.registers.cs == kCodeSegmentOf64Bits
                                 ? map_clock_file(process)
-                                : tl::make_unexpected(std::string("it is a 32-bit program"));
+                                : std::unexpected(std::string("it is a 32-bit program"));
     if (replaced || !process.is_stopped()) return {};  // a process that was killed meanwhile needs no clock
-    return tl::make_unexpected(fmt::format("process {} cannot get a wrong clock: {}", process.id(), replaced.error()));
+    return std::unexpected(fmt::format("process {} cannot get a wrong clock: {}", process.id(), replaced.error()));
   }
 
   // Maps the file with the replacement vDSO and the ClockErrorPage into the process. Then writes the address of the
@@ -147,9 +147,9 @@ class ClockTracer {
   Status map_clock_file(Tracee& process) const {
     vtime::Injection injection(process);
     const Address entry = injection.auxiliary_value(AT_SYSINFO_EHDR);
-    if (entry == 0) return tl::make_unexpected(std::string("the kernel gives programs no vDSO"));
+    if (entry == 0) return std::unexpected(std::string("the kernel gives programs no vDSO"));
     const auto image = injection.map_file(file_, kClockFileSize);
-    if (!image) return tl::make_unexpected(image.error());
+    if (!image) return std::unexpected(image.error());
     const Address function = process.get<Address>(entry) + kernel_function_;
     if (ptrace(PTRACE_POKEDATA, process.id(), *image + kKernelFunctionAt, function) != 0) return errno_error("ptrace");
     process.put(entry, *image);
@@ -165,12 +165,12 @@ class ClockTracer {
 
 }  // namespace
 
-tl::expected<int, std::string> run_with_clock(const Fd& clock_file, const std::function<int()>& execute) {
-  if (std::string why = why_no_memory_access(); !why.empty()) return tl::unexpected(std::move(why));
+std::expected<int, std::string> run_with_clock(const Fd& clock_file, const std::function<int()>& execute) {
+  if (std::string why = why_no_memory_access(); !why.empty()) return std::unexpected(std::move(why));
   const Address kernel_function = offset_of_kernel_function();
-  if (kernel_function == 0) return tl::make_unexpected(std::string("the kernel gives programs no vDSO"));
+  if (kernel_function == 0) return std::unexpected(std::string("the kernel gives programs no vDSO"));
   auto page = map_clock_errors(clock_file);
-  if (!page) return tl::make_unexpected(page.error());
+  if (!page) return std::unexpected(page.error());
   // The tracer blocks all signals. The harness sends signals to all processes of a node, including the tracer, but only
   // the traced program should react to them.
   sigset_t all, before;
@@ -180,7 +180,7 @@ tl::expected<int, std::string> run_with_clock(const Fd& clock_file, const std::f
     sigprocmask(SIG_SETMASK, &before, nullptr);
     return execute();
   });
-  if (!program) return tl::make_unexpected(program.error());
+  if (!program) return std::unexpected(program.error());
   return ClockTracer(clock_file, std::move(*page), kernel_function).follow(*program);
 }
 

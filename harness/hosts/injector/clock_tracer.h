@@ -6,9 +6,9 @@
 // clock does not stop it.
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "harness/base/system_calls.h"
 
@@ -17,6 +17,6 @@ namespace harness::faults {
 // Calls `execute` in a traced child process. `execute` must call exec or return an exit code. Returns the child's
 // status, as waitpid(2) reports it. Remaining descendants die when this process ends; if it has received SIGTERM, it
 // waits for them first.
-tl::expected<int, std::string> run_with_clock(const Fd& clock_file, const std::function<int()>& execute);
+std::expected<int, std::string> run_with_clock(const Fd& clock_file, const std::function<int()>& execute);
 
 }  // namespace harness::faults

@@ -3,8 +3,8 @@
 
 namespace harness::faults {
 
-tl::expected<int, std::string> run_with_clock(const Fd& /*clock_file*/, const std::function<int()>& /*execute*/) {
-  return tl::make_unexpected(std::string("the harness can trace programs on x86-64 only"));
+std::expected<int, std::string> run_with_clock(const Fd& /*clock_file*/, const std::function<int()>& /*execute*/) {
+  return std::unexpected(std::string("the harness can trace programs on x86-64 only"));
 }
 
 }  // namespace harness::faults

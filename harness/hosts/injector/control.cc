@@ -39,12 +39,12 @@ bool is_own_user(const Fd& connection) {
 
 }  // namespace
 
-tl::expected<Fd, std::string> listen_for_orders(const std::string& folder) {
+std::expected<Fd, std::string> listen_for_orders(const std::string& folder) {
   Fd listener = open_socket();
   const sockaddr_un address = socket_address(folder);
   if (!listener || bind(listener.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
       listen(listener.get(), SOMAXCONN) != 0) {
-    if (errno == EADDRINUSE) return tl::make_unexpected("another process already serves " + folder);
+    if (errno == EADDRINUSE) return std::unexpected("another process already serves " + folder);
     return errno_error("listening for orders");
   }
   return listener;
@@ -72,13 +72,13 @@ Answer send_order(const std::string& folder, const std::string& text, Fd& attach
     if (std::chrono::steady_clock::now() > deadline) return errno_error("no `harness-faults serve` runs for " + folder);
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }
-  if (!is_own_user(connection)) return tl::make_unexpected("another user serves " + folder);
+  if (!is_own_user(connection)) return std::unexpected("another user serves " + folder);
   if (!send_parcel(connection.get(), text, attachment.get())) return errno_error("sending an order");
   attachment.close();
   auto [answer, descriptors] = receive_parcel(connection.get(), kMaxMessageBytes);
   attachment = std::move(descriptors[0]);
-  if (answer.empty()) return tl::make_unexpected("the server for " + folder + " ended without an answer");
-  if (answer[0] == kFailure) return tl::make_unexpected(answer.substr(1));
+  if (answer.empty()) return std::unexpected("the server for " + folder + " ended without an answer");
+  if (answer[0] == kFailure) return std::unexpected(answer.substr(1));
   return answer.substr(1);
 }
 

@@ -4,18 +4,18 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <functional>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "harness/base/system_calls.h"
 
 namespace harness::faults {
 
-using Answer = tl::expected<std::string, std::string>;
+using Answer = std::expected<std::string, std::string>;
 
 // Opens the socket on which a server receives orders. There is one server per folder, so `folder` identifies it.
-tl::expected<Fd, std::string> listen_for_orders(const std::string& folder);
+std::expected<Fd, std::string> listen_for_orders(const std::string& folder);
 
 // Accepts a connection; call it when the listener is readable. Returns an empty Fd if the sender is another user.
 Fd accept_sender(const Fd& listener);

@@ -67,7 +67,7 @@ Damage::Place Damage::choose_file() {
   return chosen;
 }
 
-tl::expected<std::string, std::string> Damage::flip_bit() {
+std::expected<std::string, std::string> Damage::flip_bit() {
   const Place place = choose_file();
   if (place.used == 0) return "";
   const auto byte = static_cast<off_t>(random_.below(static_cast<uint64_t>(place.used)));
@@ -77,14 +77,14 @@ tl::expected<std::string, std::string> Damage::flip_bit() {
   Change change{.path = place.path, .offset = byte - byte % kContext, .before = {}, .after = {}};
   change.after = change.before = read_range(file, change.offset, kContext);
   const auto index = static_cast<size_t>(byte % kContext);
-  if (index >= change.after.size()) return tl::make_unexpected(place.path.string() + " changed while it was read");
+  if (index >= change.after.size()) return std::unexpected(place.path.string() + " changed while it was read");
   change.after[index] = static_cast<char>(change.after[index] ^ (1 << bit));
   if (!write_range(file, change.offset, change.after)) return errno_error(place.path.string());
   changes_.push_back(std::move(change));
   return fmt::format("flipped bit {} of byte {} of {}", bit, byte, place.path.lexically_relative(folder_).string());
 }
 
-tl::expected<std::string, std::string> Damage::truncate_file() {
+std::expected<std::string, std::string> Damage::truncate_file() {
   const Place place = choose_file();
   if (place.used == 0) return "";
   const auto most = static_cast<uint64_t>(std::min(place.used, kMaxTruncation));

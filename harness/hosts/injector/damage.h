@@ -7,9 +7,9 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <string>
-#include <tl/expected.hpp>
 #include <utility>
 #include <vector>
 
@@ -24,8 +24,8 @@ class Damage {
   Damage(std::filesystem::path folder, uint64_t seed) : folder_(std::move(folder)), random_(seed) {}
 
   // flip_bit() and truncate_file() return a description of the damage, or an empty string if no file contains data.
-  tl::expected<std::string, std::string> flip_bit();
-  tl::expected<std::string, std::string> truncate_file();
+  std::expected<std::string, std::string> flip_bit();
+  std::expected<std::string, std::string> truncate_file();
   // Undoes all damage, except where the node has written over it since. Returns the number of places repaired.
   uint64_t repair();
 

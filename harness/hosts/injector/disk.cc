@@ -36,11 +36,10 @@ Disk::~Disk() {
   while (!mounts_.empty()) detach(*mounts_.back());
 }
 
-tl::expected<void, std::string> Disk::attach(Fd device) {
-  if (!device)
-    return tl::make_unexpected(std::string("the command did not include a file descriptor for the FUSE device"));
+std::expected<void, std::string> Disk::attach(Fd device) {
+  if (!device) return std::unexpected(std::string("the command did not include a file descriptor for the FUSE device"));
   auto mount = Mount::create(*this, folder_, std::move(device));
-  if (!mount) return tl::make_unexpected(mount.error());
+  if (!mount) return std::unexpected(mount.error());
   mounts_.push_back(std::move(*mount));
   return {};
 }

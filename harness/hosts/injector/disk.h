@@ -7,11 +7,11 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <list>
 #include <memory>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/random.h"
@@ -38,7 +38,7 @@ class Disk {
   ~Disk();
 
   // `device` is an open /dev/fuse that was mounted over the folder, in the mount namespace of the node.
-  tl::expected<void, std::string> attach(Fd device);
+  std::expected<void, std::string> attach(Fd device);
   void attach_sync_calls(Fd listener);  // `listener` comes from intercept_sync_calls()
   // Changes how the disk behaves. Returns how many syncs and writes the disk has delayed, failed or torn since the last
   // call.

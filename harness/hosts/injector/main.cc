@@ -50,7 +50,7 @@ int fail(int code, const std::string& reason) {
   return code;
 }
 
-int exit_code_of(const tl::expected<void, std::string>& result) { return result ? 0 : fail(kFailed, result.error()); }
+int exit_code_of(const std::expected<void, std::string>& result) { return result ? 0 : fail(kFailed, result.error()); }
 
 int serve_command(const std::string& folder, const std::string& seed_text, const std::string& rules) {
   uint64_t seed = 0;
@@ -103,7 +103,7 @@ int run_with_clock_command(const std::string& folder, char** program) {
 int tell_command(const std::string& folder, const std::string& order) {
   Fd none;
   return exit_code_of(
-      send_order(folder, order, none).map([](const std::string& answer) { fmt::print("{}\n", answer); }));
+      send_order(folder, order, none).transform([](const std::string& answer) { fmt::print("{}\n", answer); }));
 }
 
 int dispatch(int argc, char** argv) {

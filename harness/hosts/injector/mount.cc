@@ -361,13 +361,13 @@ class FuseMount final : public Mount {
 
 }  // namespace
 
-tl::expected<Fd, std::string> mount_over(const std::string& folder) {
+std::expected<Fd, std::string> mount_over(const std::string& folder) {
   Fd device(open("/dev/fuse", O_RDWR | O_CLOEXEC));
-  if (!device) return tl::make_unexpected(why_no_fuse(errno));
+  if (!device) return std::unexpected(why_no_fuse(errno));
   const auto refused = [](const std::string& step) {
     const bool by_apparmor = errno == EACCES;  // Docker's profile forbids all mounts
     const std::string error = errno_text(step);
-    return tl::make_unexpected(error + (by_apparmor ? container_remedy("--security-opt apparmor=unconfined") : ""));
+    return std::unexpected(error + (by_apparmor ? container_remedy("--security-opt apparmor=unconfined") : ""));
   };
   if (unshare(CLONE_NEWNS) != 0 || mount("none", "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0) {
     return refused("making a mount namespace");
@@ -380,12 +380,12 @@ tl::expected<Fd, std::string> mount_over(const std::string& folder) {
   return device;
 }
 
-tl::expected<std::unique_ptr<Mount>, std::string> Mount::create(Disk& disk, const std::string& folder, Fd device) {
+std::expected<std::unique_ptr<Mount>, std::string> Mount::create(Disk& disk, const std::string& folder, Fd device) {
   auto root = std::make_shared<OpenFile>(OpenFile{0, Fd(open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC))});
   if (!root->fd) return errno_error(folder);
   root->inode = file_status(*root).st_ino;
   auto mount = std::make_unique<FuseMount>(disk, std::move(root));
-  if (!mount->start(std::move(device))) return tl::make_unexpected(std::string("libfuse cannot serve the mount"));
+  if (!mount->start(std::move(device))) return std::unexpected(std::string("libfuse cannot serve the mount"));
   return mount;
 }
 

@@ -4,9 +4,9 @@
 // Not supported: extended attributes and RENAME_EXCHANGE. For sync(2) and syncfs(2), see sync_calls.h.
 #pragma once
 
+#include <expected>
 #include <memory>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "harness/base/system_calls.h"
 
@@ -18,12 +18,12 @@ class Disk;
 
 // Call this in the process that will use the folder. It enters a new mount namespace, mounts /dev/fuse over the folder,
 // and returns the open device. The mount ends with the last process of that namespace, so it is never left behind.
-tl::expected<Fd, std::string> mount_over(const std::string& folder);
+std::expected<Fd, std::string> mount_over(const std::string& folder);
 
 // The server side of one FUSE mount: it answers the requests from the FUSE device.
 class Mount {
  public:
-  static tl::expected<std::unique_ptr<Mount>, std::string> create(Disk& disk, const std::string& folder, Fd device);
+  static std::expected<std::unique_ptr<Mount>, std::string> create(Disk& disk, const std::string& folder, Fd device);
   virtual ~Mount() = default;
 
   virtual int fd() const = 0;

@@ -7,10 +7,10 @@ namespace harness::faults {
 
 constexpr const char* kWithoutFuse = "this harness was built without libfuse3 (Debian: libfuse3-dev)";
 
-tl::expected<Fd, std::string> mount_over(const std::string&) { return tl::unexpected<std::string>(kWithoutFuse); }
+std::expected<Fd, std::string> mount_over(const std::string&) { return std::unexpected<std::string>(kWithoutFuse); }
 
-tl::expected<std::unique_ptr<Mount>, std::string> Mount::create(Disk&, const std::string&, Fd) {
-  return tl::unexpected<std::string>(kWithoutFuse);
+std::expected<std::unique_ptr<Mount>, std::string> Mount::create(Disk&, const std::string&, Fd) {
+  return std::unexpected<std::string>(kWithoutFuse);
 }
 
 SyncCaller caller_of(fuse_req*) { std::abort(); }

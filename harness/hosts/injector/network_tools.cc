@@ -21,20 +21,20 @@ std::string address_text(uint32_t address) {
 }
 
 // Runs a program to its end, and returns what it wrote.
-tl::expected<std::string, std::string> run_tool(std::vector<std::string> argv, const std::string& input = "") {
+std::expected<std::string, std::string> run_tool(std::vector<std::string> argv, const std::string& input = "") {
   const std::string name = argv[0];
   argv[0] = find_program(name);
-  if (argv[0].empty()) return tl::make_unexpected(name + " is not installed");
+  if (argv[0].empty()) return std::unexpected(name + " is not installed");
   // iptables-legacy creates a lock file in /run, which is not writable for root of a user namespace.
   if (access("/run", W_OK) != 0) setenv("XTABLES_LOCKFILE", "/dev/null", 0);
-  return harness::run_command({.argv = argv, .input = input}).map_error([](const std::string& error) {
+  return harness::run_command({.argv = argv, .input = input}).transform_error([](const std::string& error) {
     return error.substr(0, error.find('\n'));
   });
 }
 
 }  // namespace
 
-tl::expected<void, std::string> queue_packets_from(const Addresses& addresses) {
+std::expected<void, std::string> queue_packets_from(const Addresses& addresses) {
   // Asks for the one rule, because iptables cannot list a chain that has rules of nft.
   const bool has_jump =
       run_tool({"iptables-restore", "--noflush"}, fmt::format("*mangle\n-C {}\nCOMMIT\n", kQueueJump)).has_value();
@@ -49,23 +49,23 @@ tl::expected<void, std::string> queue_packets_from(const Addresses& addresses) {
   if (!addresses.empty() && !has_jump) rules += fmt::format("-A {}\n", kQueueJump);
   if (addresses.empty() && has_jump) rules += fmt::format("-D {}\n", kQueueJump);
   if (addresses.empty()) rules += fmt::format("-X {}\n", kQueueChain);
-  return run_tool({"iptables-restore", "--noflush"}, rules + "COMMIT\n").map([](const std::string&) {});
+  return run_tool({"iptables-restore", "--noflush"}, rules + "COMMIT\n").transform([](const std::string&) {});
 }
 
-tl::expected<void, std::string> try_firewall() {
-  return run_tool({"iptables", "-A", "FORWARD", "-j", "DROP"}).map([](const std::string&) {});
+std::expected<void, std::string> try_firewall() {
+  return run_tool({"iptables", "-A", "FORWARD", "-j", "DROP"}).transform([](const std::string&) {});
 }
 
-tl::expected<uint64_t, std::string> reset_connections(const Addresses& addresses) {
+std::expected<uint64_t, std::string> reset_connections(const Addresses& addresses) {
   if (addresses.empty()) return 0;  // without a filter, ss would reset every connection
   std::vector<std::string> peers;
   for (const uint32_t address : addresses) peers.push_back("dst " + address_text(address));
   const std::string filter = fmt::format("( {} ) and sport != :22 and dport != :22", fmt::join(peers, " or "));
   const auto listed = run_tool({"ss", "-KHtn", "state", "established", filter});
-  if (!listed) return tl::make_unexpected(listed.error());
+  if (!listed) return std::unexpected(listed.error());
   // ss exits with 0 even if the kernel refuses.
   if (listed->find("SOCK_DESTROY") != std::string::npos) {
-    return tl::make_unexpected("ss cannot reset connections: " + listed->substr(0, listed->find('\n')));
+    return std::unexpected("ss cannot reset connections: " + listed->substr(0, listed->find('\n')));
   }
   return static_cast<uint64_t>(std::count(listed->begin(), listed->end(), '\n'));
 }

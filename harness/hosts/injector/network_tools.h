@@ -3,9 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <set>
 #include <string>
-#include <tl/expected.hpp>
 
 namespace harness::faults {
 
@@ -18,12 +18,12 @@ inline constexpr char kQueueJump[] = "PREROUTING ! -i lo -j DYNAMOCS-QUEUE";
 
 // Sets the source addresses whose incoming packets go to the netfilter queue kQueueNumber, replacing the previous set.
 // The rules have their own chain, which is removed if `addresses` is empty. No other rule is touched.
-tl::expected<void, std::string> queue_packets_from(const Addresses& addresses);
+std::expected<void, std::string> queue_packets_from(const Addresses& addresses);
 
 // Adds a rule that drops packets, and leaves it there. Call it only in a network namespace that is thrown away.
-tl::expected<void, std::string> try_firewall();
+std::expected<void, std::string> try_firewall();
 
 // Resets this machine's TCP connections with these addresses, idle ones too, and returns their number.
-tl::expected<uint64_t, std::string> reset_connections(const Addresses& addresses);
+std::expected<uint64_t, std::string> reset_connections(const Addresses& addresses);
 
 }  // namespace harness::faults

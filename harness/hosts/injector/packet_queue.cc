@@ -31,7 +31,7 @@ iphdr header_of(std::string_view packet) {
 
 }  // namespace
 
-tl::expected<std::unique_ptr<PacketQueue>, std::string> PacketQueue::create(uint64_t seed) {
+std::expected<std::unique_ptr<PacketQueue>, std::string> PacketQueue::create(uint64_t seed) {
   std::unique_ptr<PacketQueue> queue(new PacketQueue(seed));
   queue->raw_socket_ = Fd(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_RAW));
   if (!queue->raw_socket_) return errno_error("opening a raw socket");
@@ -40,9 +40,9 @@ tl::expected<std::unique_ptr<PacketQueue>, std::string> PacketQueue::create(uint
 
 // Opens the queue, retrying with a fresh socket after each failure. The library reads the kernel's replies from the
 // socket that also delivers packets, and fails if a packet arrives before the reply.
-tl::expected<void, std::string> PacketQueue::open_queue() {
+std::expected<void, std::string> PacketQueue::open_queue() {
   constexpr int kAttempts = 5;
-  tl::expected<void, std::string> opened;
+  std::expected<void, std::string> opened;
   for (int attempt = 0; attempt < kAttempts && queue_ == nullptr; ++attempt) {
     opened = try_to_open_queue();
     if (!opened) close_socket();
@@ -50,7 +50,7 @@ tl::expected<void, std::string> PacketQueue::open_queue() {
   return opened;
 }
 
-tl::expected<void, std::string> PacketQueue::try_to_open_queue() {
+std::expected<void, std::string> PacketQueue::try_to_open_queue() {
   handle_ = nfq_open();
   if (handle_ == nullptr) return errno_error("opening a socket to netfilter");
   nfnl_rcvbufsiz(nfq_nfnlh(handle_), kSocketBytes);
@@ -92,7 +92,7 @@ PacketQueue::~PacketQueue() {
 
 int PacketQueue::fd() const { return handle_ == nullptr ? -1 : nfq_fd(handle_); }
 
-tl::expected<uint64_t, std::string> PacketQueue::set(const std::string& name, const Impairment& impairment) {
+std::expected<uint64_t, std::string> PacketQueue::set(const std::string& name, const Impairment& impairment) {
   Addresses wanted = impairment.from;
   for (const auto& [other, active] : active_) {
     if (other != name) wanted.insert(active.impairment.from.begin(), active.impairment.from.end());
@@ -100,11 +100,11 @@ tl::expected<uint64_t, std::string> PacketQueue::set(const std::string& name, co
   if (wanted.empty()) {
     close_queue();
   } else if (const auto opened = open_queue(); !opened) {
-    return tl::make_unexpected(opened.error());
+    return std::unexpected(opened.error());
   }
   wanted.insert(queued_.begin(), queued_.end());
   if (wanted != queued_) {
-    if (const auto changed = queue_packets_from(wanted); !changed) return tl::make_unexpected(changed.error());
+    if (const auto changed = queue_packets_from(wanted); !changed) return std::unexpected(changed.error());
     queued_ = std::move(wanted);
   }
   return std::exchange(active_[name], Active{impairment, 0}).affected;

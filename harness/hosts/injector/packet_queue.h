@@ -9,11 +9,11 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <memory>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 #include "harness/base/random.h"
 #include "harness/base/system_calls.h"
@@ -41,14 +41,14 @@ class PacketQueue {
   // A link of limited bandwidth drops a packet that would have to wait longer than this.
   static constexpr std::chrono::milliseconds kMaxBacklog{500};
 
-  static tl::expected<std::unique_ptr<PacketQueue>, std::string> create(uint64_t seed);
+  static std::expected<std::unique_ptr<PacketQueue>, std::string> create(uint64_t seed);
   ~PacketQueue();
 
   // Sets the network impairment called `name`, or removes it if `impairment` has no addresses. Returns how many packets
   // the previous impairment of that name affected.
   //
   // Impairments with different names add up. When the last one is removed, all delayed packets are delivered.
-  tl::expected<uint64_t, std::string> set(const std::string& name, const Impairment& impairment);
+  std::expected<uint64_t, std::string> set(const std::string& name, const Impairment& impairment);
 
   // For the event loop: call work() when fd() is readable, and at next_deadline() at the latest. fd() is -1
   // while there is no impairment.
@@ -71,8 +71,8 @@ class PacketQueue {
   };
 
   explicit PacketQueue(uint64_t seed) : random_(seed) {}
-  tl::expected<void, std::string> open_queue();
-  tl::expected<void, std::string> try_to_open_queue();
+  std::expected<void, std::string> open_queue();
+  std::expected<void, std::string> try_to_open_queue();
   void close_queue();
   void close_socket();
   void receive();

@@ -5,13 +5,13 @@
 
 namespace harness::faults {
 
-tl::expected<std::unique_ptr<PacketQueue>, std::string> PacketQueue::create(uint64_t) {
-  return tl::unexpected<std::string>(
+std::expected<std::unique_ptr<PacketQueue>, std::string> PacketQueue::create(uint64_t) {
+  return std::unexpected<std::string>(
       "this harness was built without libnetfilter_queue (Debian: libnetfilter-queue-dev)");
 }
 
 PacketQueue::~PacketQueue() = default;
-tl::expected<uint64_t, std::string> PacketQueue::set(const std::string&, const Impairment&) { std::abort(); }
+std::expected<uint64_t, std::string> PacketQueue::set(const std::string&, const Impairment&) { std::abort(); }
 int PacketQueue::fd() const { std::abort(); }
 void PacketQueue::work() { std::abort(); }
 

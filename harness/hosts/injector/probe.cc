@@ -27,7 +27,7 @@ Status enter_own_network() {
   const uid_t user = geteuid();
   const gid_t group = getegid();
   if (may_make_networks() && unshare(CLONE_NEWNET) == 0) return {};
-  if (unshare(CLONE_NEWUSER | CLONE_NEWNET) != 0) return tl::make_unexpected(why_no_namespaces(errno));
+  if (unshare(CLONE_NEWUSER | CLONE_NEWNET) != 0) return std::unexpected(why_no_namespaces(errno));
   return become_root_inside(user, group);
 }
 
@@ -44,15 +44,15 @@ Status reset_own_connection() {
     return errno_error("connecting over the loopback device");
   }
   const auto count = reset_connections({address.sin_addr.s_addr});
-  if (!count) return tl::make_unexpected(count.error());
+  if (!count) return std::unexpected(count.error());
   if (*count > 0) return {};
-  return tl::make_unexpected(std::string("this kernel cannot reset connections (CONFIG_INET_DIAG_DESTROY)"));
+  return std::unexpected(std::string("this kernel cannot reset connections (CONFIG_INET_DIAG_DESTROY)"));
 }
 
 }  // namespace
 
 Status probe_disk() {
-  return enter_own_network().and_then([] { return mount_over("/dev"); }).map([](const Fd&) {});
+  return enter_own_network().and_then([] { return mount_over("/dev"); }).transform([](const Fd&) {});
 }
 
 Status probe_cuts() { return enter_own_network().and_then(try_firewall); }
@@ -61,7 +61,7 @@ Status probe_packet_queue() {
   return enter_own_network()
       .and_then([] { return PacketQueue::create(0); })
       .and_then([](const auto& queue) { return queue->set("probe", {.from = {htonl(INADDR_LOOPBACK)}}); })
-      .map([](uint64_t) {});
+      .transform([](uint64_t) {});
 }
 
 Status probe_resets() { return enter_own_network().and_then(reset_own_connection); }
@@ -69,16 +69,15 @@ Status probe_resets() { return enter_own_network().and_then(reset_own_connection
 // Sets a clock a day ahead, and asks `date` for the time.
 Status probe_clock() {
   auto clock = WrongClock::create();
-  if (!clock) return tl::make_unexpected(clock.error());
+  if (!clock) return std::unexpected(clock.error());
   clock->set({.skew = std::chrono::hours(24)});
   const std::string is_ahead = fmt::format("[ $(PATH=$PATH:/usr/bin:/bin date +%s) -gt {} ]", time(nullptr) + 86'000);
   const auto status = run_with_clock(clock->file(), [&is_ahead] {
     execl("/bin/sh", "sh", "-c", is_ahead.c_str(), nullptr);
     return EXIT_FAILURE;
   });
-  if (!status)
-    return tl::make_unexpected("programs cannot be traced: " + status.error() + tracing_remedy(status.error()));
-  if (*status != 0) return tl::make_unexpected(std::string("the program `date` does not see a wrong clock"));
+  if (!status) return std::unexpected("programs cannot be traced: " + status.error() + tracing_remedy(status.error()));
+  if (*status != 0) return std::unexpected(std::string("the program `date` does not see a wrong clock"));
   return {};
 }
 

@@ -2,16 +2,16 @@
 // single-threaded. It remains in the new namespaces afterwards.
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 
 namespace harness::faults {
 
 // Each function tries one kind of fault. The error says what this machine lacks for it.
-tl::expected<void, std::string> probe_disk();
-tl::expected<void, std::string> probe_cuts();
-tl::expected<void, std::string> probe_packet_queue();
-tl::expected<void, std::string> probe_resets();
-tl::expected<void, std::string> probe_clock();  // needs no namespace
+std::expected<void, std::string> probe_disk();
+std::expected<void, std::string> probe_cuts();
+std::expected<void, std::string> probe_packet_queue();
+std::expected<void, std::string> probe_resets();
+std::expected<void, std::string> probe_clock();  // needs no namespace
 
 }  // namespace harness::faults

@@ -45,7 +45,7 @@ struct Operands {
 Answer count_text(uint64_t count) { return std::to_string(count); }
 
 Answer damage_text(const Answer& what) {
-  return what.map([](const std::string& words) { return words.empty() ? "0 no file holds data" : "1 " + words; });
+  return what.transform([](const std::string& words) { return words.empty() ? "0 no file holds data" : "1 " + words; });
 }
 
 Answer set_disk(Engines& engines, const Disk::Behaviour& behaviour) { return count_text(engines.disk.set(behaviour)); }
@@ -53,13 +53,13 @@ Answer set_disk(Engines& engines, const Disk::Behaviour& behaviour) { return cou
 Answer set_clock(Engines& engines, const WrongClock::Setting& setting) {
   constexpr int64_t kLargestDrift = 500'000;
   if (std::abs(setting.drift_millionths) <= kLargestDrift) return count_text(engines.clock.set(setting) ? 1 : 0);
-  return tl::make_unexpected(fmt::format("clock drift must not exceed {} parts per million", kLargestDrift));
+  return std::unexpected(fmt::format("clock drift must not exceed {} parts per million", kLargestDrift));
 }
 
 Answer impair(Engines& engines, const std::string& name, const Impairment& impairment) {
   if (!engines.queue) {
     auto queue = PacketQueue::create(engines.seed);
-    if (!queue) return tl::make_unexpected(queue.error());
+    if (!queue) return std::unexpected(queue.error());
     engines.queue = std::move(*queue);
   }
   return engines.queue->set(name, impairment).and_then(count_text);
@@ -148,7 +148,7 @@ constexpr OrderKind kOrders[] = {
      }},
     {"attach", "",  // sent by `harness-faults run`
      [](Engines& e, Operands& o) {
-       return e.disk.attach(std::move(o.attachment)).map([] { return std::string("0"); });
+       return e.disk.attach(std::move(o.attachment)).transform([] { return std::string("0"); });
      }},
 };
 
@@ -180,9 +180,9 @@ Answer carry_out(Engines& engines, const std::string& text, Fd& attachment) {
     if (words.empty() || usage[0] != words[0]) continue;
     Operands operands{.numbers = {}, .addresses = {}, .attachment = attachment};
     if (parse_operands(usage, words, operands)) return kind.carry_out(engines, operands);
-    return tl::make_unexpected(fmt::format("expected \"{}\", got \"{}\"", kind.usage, text));
+    return std::unexpected(fmt::format("expected \"{}\", got \"{}\"", kind.usage, text));
   }
-  return tl::make_unexpected(fmt::format("unknown order \"{}\": see harness-faults --help", text));
+  return std::unexpected(fmt::format("unknown order \"{}\": see harness-faults --help", text));
 }
 
 pollfd for_reading(const Fd& fd) { return {.fd = fd.get(), .events = POLLIN, .revents = 0}; }
@@ -209,14 +209,14 @@ std::string describe_orders() {
   return text;
 }
 
-tl::expected<void, std::string> serve(const std::string& folder, uint64_t seed, DiskRules rules) {
+std::expected<void, std::string> serve(const std::string& folder, uint64_t seed, DiskRules rules) {
   const Fd end = open_stop_signals();
   const auto listener = listen_for_orders(folder);
-  if (!listener) return tl::make_unexpected(listener.error());
+  if (!listener) return std::unexpected(listener.error());
   umask(0);                // the kernel has already applied the node's umask
   allow_descriptors(~0U);  // one for every file that the node has looked up
   auto clock = WrongClock::create();
-  if (!clock) return tl::make_unexpected(clock.error());
+  if (!clock) return std::unexpected(clock.error());
   Engines engines{seed, Disk(folder, seed, rules), Damage(folder, seed), std::move(*clock), nullptr};
   std::vector<Fd> senders;  // connections whose commands have not arrived yet
   while (true) {

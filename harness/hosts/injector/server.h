@@ -7,8 +7,8 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "harness/hosts/injector/unsynced.h"
 
@@ -19,6 +19,6 @@ std::string describe_orders();
 
 // Executes fault commands until SIGTERM, SIGINT or SIGHUP. Before it returns, it undoes all faults except damage to
 // files. Programs that outlive the server keep their clock skew and drift.
-tl::expected<void, std::string> serve(const std::string& folder, uint64_t seed, DiskRules rules);
+std::expected<void, std::string> serve(const std::string& folder, uint64_t seed, DiskRules rules);
 
 }  // namespace harness::faults

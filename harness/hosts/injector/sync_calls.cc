@@ -32,9 +32,9 @@ pid_t start_flusher(const std::string& mounted_folder) {
 
 }  // namespace
 
-tl::expected<Fd, std::string> intercept_sync_calls() {
+std::expected<Fd, std::string> intercept_sync_calls() {
   const auto filter = compile_move_filter({{SYS_sync, SCMP_ACT_NOTIFY}, {SYS_syncfs, SCMP_ACT_NOTIFY}});
-  if (!filter) return tl::unexpected(filter.error());
+  if (!filter) return std::unexpected(filter.error());
   if (Fd listener = install_listener(*filter)) return listener;
   return errno_error("installing a seccomp filter");
 }

@@ -6,9 +6,9 @@
 #include <sys/syscall.h>
 #include <sys/types.h>
 
+#include <expected>
 #include <memory>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "harness/base/system_calls.h"
 
@@ -16,7 +16,7 @@ namespace harness::faults {
 
 // Installs the filter for this process and its descendants, and returns the descriptor at which their calls arrive.
 // Their moves arrive there too (harness/base/moves.h). Needs the same privilege as a mount.
-tl::expected<Fd, std::string> intercept_sync_calls();
+std::expected<Fd, std::string> intercept_sync_calls();
 
 // One call, whose thread waits for reply().
 //

@@ -34,20 +34,20 @@ ClockError changed_error(const ClockError& old, clockid_t clock, const WrongCloc
 
 }  // namespace
 
-tl::expected<std::shared_ptr<ClockErrorPage>, std::string> map_clock_errors(const Fd& file) {
+std::expected<std::shared_ptr<ClockErrorPage>, std::string> map_clock_errors(const Fd& file) {
   void* page = mmap(nullptr, sizeof(ClockErrorPage), PROT_READ | PROT_WRITE, MAP_SHARED, file.get(), kClockErrorPageAt);
   if (page == MAP_FAILED) return errno_error("mapping the shared memory that holds the clock offset");
   return std::shared_ptr<ClockErrorPage>(static_cast<ClockErrorPage*>(page),
                                          [](ClockErrorPage* own) { munmap(own, sizeof *own); });
 }
 
-tl::expected<WrongClock, std::string> WrongClock::create() {
+std::expected<WrongClock, std::string> WrongClock::create() {
   Fd file(memfd_create("wrong-clock", MFD_CLOEXEC));
   if (!file || ftruncate(file.get(), kClockFileSize) != 0 || write(file.get(), kClockVdso, sizeof kClockVdso) < 0) {
     return errno_error("writing the vDSO");
   }
   auto page = map_clock_errors(file);
-  if (!page) return tl::make_unexpected(page.error());
+  if (!page) return std::unexpected(page.error());
   return WrongClock(std::move(file), std::move(*page));
 }
 

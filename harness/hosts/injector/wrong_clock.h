@@ -5,9 +5,9 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <memory>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "harness/base/system_calls.h"
 #include "harness/hosts/injector/clock_error.h"
@@ -15,7 +15,7 @@
 namespace harness::faults {
 
 // Maps the ClockErrorPage in `file`, which must come from WrongClock::file().
-tl::expected<std::shared_ptr<ClockErrorPage>, std::string> map_clock_errors(const Fd& file);
+std::expected<std::shared_ptr<ClockErrorPage>, std::string> map_clock_errors(const Fd& file);
 
 class WrongClock {
  public:
@@ -28,7 +28,7 @@ class WrongClock {
     friend bool operator==(const Setting&, const Setting&) = default;
   };
 
-  static tl::expected<WrongClock, std::string> create();
+  static std::expected<WrongClock, std::string> create();
 
   const Fd& file() const { return file_; }
   // Replaces the previous setting. Returns false if the two are the same.

@@ -32,7 +32,7 @@ std::vector<Way> ways_to_try(const LocalHosts::Options& options) {
 }
 
 // A TCP socket bound to a free port of `ip`, and that port.
-tl::expected<std::pair<Fd, uint16_t>, std::string> bind_to_free_port(const std::string& ip) {
+std::expected<std::pair<Fd, uint16_t>, std::string> bind_to_free_port(const std::string& ip) {
   Fd socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   if (!socket) return errno_error("socket");
   sockaddr_in address{};
@@ -48,8 +48,8 @@ tl::expected<std::pair<Fd, uint16_t>, std::string> bind_to_free_port(const std::
 
 // Creates each host's name, directory, and listening socket for Host::outside_port. Call it before this process leaves
 // its original network namespace.
-tl::expected<std::vector<Host>, std::string> prepare_hosts(const LocalHosts::Options& options,
-                                                           std::vector<Fd>& listeners) {
+std::expected<std::vector<Host>, std::string> prepare_hosts(const LocalHosts::Options& options,
+                                                            std::vector<Fd>& listeners) {
   std::error_code error;
   const auto root = std::filesystem::absolute(options.directory, error);
   std::filesystem::create_directories(options.images.roots().empty() ? root : root / kPlacesFolder, error);
@@ -63,9 +63,9 @@ tl::expected<std::vector<Host>, std::string> prepare_hosts(const LocalHosts::Opt
     host.changes = host.directory.native() + ".changes";
     host.storage_log = root / (storage_of(host.name) + ".log");
     std::filesystem::create_directories(host.directory, error);
-    if (error) return tl::make_unexpected(fmt::format("creating {}: {}", host.directory.string(), error.message()));
+    if (error) return std::unexpected(fmt::format("creating {}: {}", host.directory.string(), error.message()));
     auto listener = bind_to_free_port("127.0.0.1");
-    if (!listener) return tl::make_unexpected(listener.error());
+    if (!listener) return std::unexpected(listener.error());
     if (listen(listener->first.get(), kBacklog) != 0) return errno_error("listen");
     host.listen_fd = listener->first.get();
     host.outside_port = listener->second;
@@ -90,7 +90,7 @@ Status give_addresses(Way way, const ImageSetup& images, std::vector<Host>& host
     host.ip = host.storage_ip = fmt::format("127.0.0.{}", i + 1);
     for (uint16_t* port : {&host.port, &host.storage_port}) {
       auto free = bind_to_free_port(host.ip);
-      if (!free) return tl::make_unexpected(free.error());
+      if (!free) return std::unexpected(free.error());
       *port = free->second;
       held.push_back(std::move(free->first));
     }
@@ -106,25 +106,24 @@ std::string description_of(Way way, size_t count, const Firewall* firewall) {
 
 // Creates the hosts with the method `way` (root, rootless or loopback). `refused` says why the methods tried earlier
 // failed; it is empty on the first try.
-tl::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, std::vector<Host> hosts,
-                                                                     const LocalHosts::Options& options,
-                                                                     const std::string& refused) {
-  if (const Status given = give_addresses(way, options.images, hosts); !given)
-    return tl::make_unexpected(given.error());
+std::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, std::vector<Host> hosts,
+                                                                      const LocalHosts::Options& options,
+                                                                      const std::string& refused) {
+  if (const Status given = give_addresses(way, options.images, hosts); !given) return std::unexpected(given.error());
   const std::string folder = hosts.front().log.parent_path();
   auto namespace_host = NamespaceHost::spawn({way, hosts, folder, options.limits, options.guard, options.images});
-  if (!namespace_host) return tl::make_unexpected(namespace_host.error());
+  if (!namespace_host) return std::unexpected(namespace_host.error());
   const auto link = std::make_shared<AgentLink>((*namespace_host)->channel(), std::nullopt, [](Channel::Failure) {
     return "the process that manages the hosts has exited, and all nodes with it";
   });
   if (const std::string& why = (*namespace_host)->why_no_view; !why.empty()) {
     const GuardScope::Paths data = {folder, hosts.front().directory.parent_path()};
     auto guard = FileGuard::read_only(*options.guard, data, why);
-    if (!guard) return tl::unexpected(guard.error());
+    if (!guard) return std::unexpected(guard.error());
     (*namespace_host)->guard = std::move(*guard);
     Message request = {"confine", kHub, data.back()};
     request.insert(request.end(), options.guard->may_change.begin(), options.guard->may_change.end());
-    if (const auto confined = link->request(request); !confined) return tl::unexpected(confined.error());
+    if (const auto confined = link->request(request); !confined) return std::unexpected(confined.error());
   }
   std::shared_ptr<Firewall> firewall;
   if (way != Way::kLoopback) {
@@ -135,11 +134,11 @@ tl::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, st
         {.programs = {"iptables-nft", "iptables", "iptables-legacy"}, .cut_hook = "FORWARD", .reply_hook = "INPUT"});
     if (!made) {
       const bool missing = find_program("iptables").empty();
-      return tl::make_unexpected(made.error() + (missing ? ". Install the package iptables" : ""));
+      return std::unexpected(made.error() + (missing ? ". Install the package iptables" : ""));
     }
     firewall = std::make_shared<Firewall>(std::move(*made));
   }
-  if (const Status entered = (*namespace_host)->enter_hub(way); !entered) return tl::make_unexpected(entered.error());
+  if (const Status entered = (*namespace_host)->enter_hub(way); !entered) return std::unexpected(entered.error());
 
   const std::string why_no_firewall = fmt::format(
       "{}. Without network namespaces, all nodes share one network, which cannot be partitioned; a simulated run "
@@ -174,26 +173,26 @@ std::filesystem::path LocalHosts::image_places() const {
   return fmt::format("/proc/self/fd/{}", namespace_host_->image_places.get());
 }
 
-tl::expected<std::unique_ptr<LocalHosts>, std::string> LocalHosts::create(const Options& options) {
+std::expected<std::unique_ptr<LocalHosts>, std::string> LocalHosts::create(const Options& options) {
   if (options.count < 1 || options.count > kMaxHosts) {
-    return tl::make_unexpected(
+    return std::unexpected(
         fmt::format("{} hosts were requested, but the number must be from 1 to {}", options.count, kMaxHosts));
   }
   const std::filesystem::directory_iterator threads("/proc/self/task");
   if (const auto count = std::distance(begin(threads), end(threads)); count != 1) {
-    return tl::make_unexpected(
+    return std::unexpected(
         fmt::format("hosts must be created while the process has a single thread, but it has {}", count));
   }
   std::vector<Fd> listeners;  // the namespace host keeps copies of these sockets; ours close on return
   auto hosts = prepare_hosts(options, listeners);
-  if (!hosts) return tl::make_unexpected(hosts.error());
+  if (!hosts) return std::unexpected(hosts.error());
   std::string refused;
   for (const Way way : ways_to_try(options)) {
     auto made = make_this_way(way, *hosts, options, refused);
     if (made) return made;
     if (refused != made.error()) refused += (refused.empty() ? "" : ". Also, ") + made.error();
   }
-  return tl::make_unexpected(refused);
+  return std::unexpected(refused);
 }
 
 }  // namespace harness

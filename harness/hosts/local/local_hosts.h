@@ -43,7 +43,7 @@ class LocalHosts : public RealHosts {
     std::filesystem::path disks = {};  // if it is given, the node directories and change logs go here instead
   };
   // The error says why no way worked, and names the remedy.
-  static tl::expected<std::unique_ptr<LocalHosts>, std::string> create(const Options& options);
+  static std::expected<std::unique_ptr<LocalHosts>, std::string> create(const Options& options);
 
   LocalHosts(std::vector<Site> sites, std::string description, std::unique_ptr<NamespaceHost> namespace_host);
   ~LocalHosts() override;

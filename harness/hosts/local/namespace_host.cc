@@ -110,10 +110,10 @@ class NamespaceHostProcess {
     const std::filesystem::path from_outside = std::filesystem::canonical("/proc/self", ignored);
     if (process_namespace_) {
       outside_proc_ = open_to_read("/proc");
-      if (!has_own_mounts || !mount_own_proc()) return tl::make_unexpected(kNoProc);
+      if (!has_own_mounts || !mount_own_proc()) return std::unexpected(kNoProc);
     }
     if (view_) start_watching_moves();
-    return setup_.way == Way::kLoopback ? Status() : build_network().map([&] { link_networks(from_outside); });
+    return setup_.way == Way::kLoopback ? Status() : build_network().transform([&] { link_networks(from_outside); });
   }
 
   // Mounts the names and the images of the hosts. If the machine refuses the names, a run can still do without them.
@@ -127,7 +127,7 @@ class NamespaceHostProcess {
     if (setup_.way != Way::kLoopback) (void)cover_hosts_file(addresses);
     cover_streams_of_init();
     const std::filesystem::path places = place_of(setup_.hosts.front(), "");
-    return mount_places(setup_.images, nodes, places, in_view).map([&] {
+    return mount_places(setup_.images, nodes, places, in_view).transform([&] {
       image_places_ = open_to_read(places.c_str());
     });
   }
@@ -140,8 +140,8 @@ class NamespaceHostProcess {
       if (!unshare_mounts()) return errno_error("creating a mount namespace");
     }
     if (unguarded_mounts_ || setup_.images.roots().empty()) return {};
-    return tl::unexpected("images need a mount namespace, which cannot be created here" +
-                          container_remedy("--security-opt apparmor=unconfined"));
+    return std::unexpected("images need a mount namespace, which cannot be created here" +
+                           container_remedy("--security-opt apparmor=unconfined"));
   }
 
   // Commands that run in a node's image join its network. `own` is this process in the machine's /proc.
@@ -153,7 +153,7 @@ class NamespaceHostProcess {
   }
 
   // Clients and commands are outside the PID namespace, so they keep the machine's /proc.
-  tl::expected<View, std::string> make_view() {
+  std::expected<View, std::string> make_view() {
     View::Nodes nodes;
     std::error_code ignored;
     for (const Host& host : setup_.hosts) nodes.folders.push_back(canonical(host.directory, ignored));
@@ -234,7 +234,7 @@ class NamespaceHostProcess {
     std::vector<std::string> addresses;
     for (const Host& host : setup_.hosts) addresses.push_back(host.ip);
     auto namespaces = build_star(addresses);
-    if (!namespaces) return tl::make_unexpected(namespaces.error());
+    if (!namespaces) return std::unexpected(namespaces.error());
     namespaces_ = std::move(*namespaces);
     return {};
   }
@@ -243,7 +243,7 @@ class NamespaceHostProcess {
   const bool process_namespace_;
   const int socket_;
   Fd outside_proc_, unguarded_mounts_, image_places_;
-  tl::expected<View, std::string> view_ = tl::unexpected(std::string());  // without an error if none is wanted
+  std::expected<View, std::string> view_ = std::unexpected(std::string());  // without an error if none is wanted
   std::vector<Fd> namespaces_;
   struct MoveWatcher {
     Subprocess process;
@@ -253,15 +253,15 @@ class NamespaceHostProcess {
   std::optional<MoveWatcher> watcher_;
 };
 
-tl::expected<std::unique_ptr<NamespaceHost>, std::string> fork_namespace_host(const NamespaceHost::Setup& setup,
-                                                                              bool process_namespace) {
+std::expected<std::unique_ptr<NamespaceHost>, std::string> fork_namespace_host(const NamespaceHost::Setup& setup,
+                                                                               bool process_namespace) {
   auto ends = open_socket_pair(SOCK_STREAM);
-  if (!ends) return tl::unexpected(ends.error());
+  if (!ends) return std::unexpected(ends.error());
   auto& [ours, theirs] = *ends;
   const uid_t user = geteuid();
   const gid_t group = getegid();
   const pid_t pid = fork_into(namespaces_of(setup.way) | (process_namespace ? CLONE_NEWPID : 0));
-  if (pid < 0) return tl::make_unexpected(why_no_namespaces(errno));
+  if (pid < 0) return std::unexpected(why_no_namespaces(errno));
   if (pid == 0) NamespaceHostProcess(setup, process_namespace, theirs.get()).run(user, group);
   theirs.close();
 
@@ -271,11 +271,11 @@ tl::expected<std::unique_ptr<NamespaceHost>, std::string> fork_namespace_host(co
     (void)child->channel().send({"go on"});
   }
   const auto ready = child->channel().receive();
-  if (!ready) return tl::make_unexpected("the process that creates the hosts exited before it was ready");
-  if (ready->at(0) == "error") return tl::make_unexpected(ready->at(1));
+  if (!ready) return std::unexpected("the process that creates the hosts exited before it was ready");
+  if (ready->at(0) == "error") return std::unexpected(ready->at(1));
   if (ready->at(0) == "guarded") {
     auto guard = FileGuard::adopt(pid, ready->at(1), *setup.guard);
-    if (!guard) return tl::unexpected(guard.error());
+    if (!guard) return std::unexpected(guard.error());
     child->guard = std::move(*guard);
   } else {
     child->why_no_view = ready->at(1);
@@ -290,7 +290,7 @@ tl::expected<std::unique_ptr<NamespaceHost>, std::string> fork_namespace_host(co
 
 }  // namespace
 
-tl::expected<std::unique_ptr<NamespaceHost>, std::string> NamespaceHost::spawn(const Setup& setup) {
+std::expected<std::unique_ptr<NamespaceHost>, std::string> NamespaceHost::spawn(const Setup& setup) {
   auto child = fork_namespace_host(setup, setup.way != Way::kLoopback);
   if (child || child.error() != kNoProc) return child;
   return fork_namespace_host(setup, false);

@@ -15,9 +15,9 @@
 
 #include <sys/types.h>
 
+#include <expected>
 #include <memory>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/subprocess.h"
@@ -43,7 +43,7 @@ class NamespaceHost {
   };
   // Starts the namespace host, and returns when the network of the hosts is ready. The calling process must have one
   // thread. The namespace host dies with that thread, so the thread must outlive all others.
-  static tl::expected<std::unique_ptr<NamespaceHost>, std::string> spawn(const Setup& setup);
+  static std::expected<std::unique_ptr<NamespaceHost>, std::string> spawn(const Setup& setup);
 
   NamespaceHost(pid_t pid, Fd socket) : pid_(pid), socket_(std::move(socket)) {}
   ~NamespaceHost();  // waits until the namespace host and all its descendants have ended

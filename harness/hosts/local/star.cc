@@ -63,21 +63,21 @@ Status forward_from(const std::string& link) {
   return errno_error("enabling packet forwarding");
 }
 
-tl::expected<Fd, std::string> this_namespace() {
+std::expected<Fd, std::string> this_namespace() {
   Fd fd(open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC));
   if (!fd) return errno_error("/proc/self/ns/net");
   return fd;
 }
 
-tl::expected<std::vector<Fd>, std::string> make_namespaces(size_t count) {
+std::expected<std::vector<Fd>, std::string> make_namespaces(size_t count) {
   const auto hub = this_namespace();
-  if (!hub) return tl::make_unexpected(hub.error());
+  if (!hub) return std::unexpected(hub.error());
   std::vector<Fd> made;
   for (size_t i = 0; i < count; ++i) {
-    if (unshare(CLONE_NEWNET) != 0) return tl::make_unexpected(why_no_namespaces(errno));
+    if (unshare(CLONE_NEWNET) != 0) return std::unexpected(why_no_namespaces(errno));
     tune_namespace(false);
     auto fd = this_namespace();
-    if (!fd) return tl::make_unexpected(fd.error());
+    if (!fd) return std::unexpected(fd.error());
     made.push_back(std::move(*fd));
   }
   if (setns(hub->get(), CLONE_NEWNET) != 0) return errno_error("returning to the hub's network namespace");
@@ -105,29 +105,29 @@ std::string host_side(const std::string& address) {
 
 }  // namespace
 
-tl::expected<std::vector<Fd>, std::string> build_star(const std::vector<std::string>& addresses) {
+std::expected<std::vector<Fd>, std::string> build_star(const std::vector<std::string>& addresses) {
   const std::string ip = find_program("ip");
-  if (ip.empty()) return tl::make_unexpected("the program ip is not installed. Install the package iproute2");
+  if (ip.empty()) return std::unexpected("the program ip is not installed. Install the package iproute2");
   tune_namespace(true);
   auto namespaces = make_namespaces(addresses.size());
   if (!namespaces) return namespaces;
 
   Command::Options hub{.argv = {ip, "-batch", "-"}, .input = hub_side(addresses, *namespaces)};
   for (const Fd& fd : *namespaces) hub.inherited_fds.push_back(fd.get());
-  if (const auto done = run_command(hub); !done) return tl::make_unexpected(done.error());
+  if (const auto done = run_command(hub); !done) return std::unexpected(done.error());
   for (size_t i = 0; i < addresses.size(); ++i) {
-    if (const Status forwards = forward_from(hub_link(i)); !forwards) return tl::make_unexpected(forwards.error());
+    if (const Status forwards = forward_from(hub_link(i)); !forwards) return std::unexpected(forwards.error());
   }
 
   std::vector<Command> running;
   for (size_t i = 0; i < addresses.size(); ++i) {
     auto command = Command::start(
         {.argv = {ip, "-batch", "-"}, .input = host_side(addresses[i]), .network_namespace = (*namespaces)[i].get()});
-    if (!command) return tl::make_unexpected(command.error());
+    if (!command) return std::unexpected(command.error());
     running.push_back(std::move(*command));
   }
   for (Command& command : running) {
-    if (const auto done = command.finish(); !done) return tl::make_unexpected(done.error());
+    if (const auto done = command.finish(); !done) return std::unexpected(done.error());
   }
   return namespaces;
 }

@@ -7,8 +7,8 @@
 // And a new bridge would delay the first packet by a second.
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/system_calls.h"
@@ -18,6 +18,6 @@ namespace harness {
 // Configures this process's network namespace as the hub, and makes one namespace for each address. Returns descriptors
 // of the new namespaces, in order. A namespace exists as long as its descriptor is open or a process runs in it. The
 // calling process must have one thread, and must be alone in its network namespace.
-tl::expected<std::vector<Fd>, std::string> build_star(const std::vector<std::string>& addresses);
+std::expected<std::vector<Fd>, std::string> build_star(const std::vector<std::string>& addresses);
 
 }  // namespace harness

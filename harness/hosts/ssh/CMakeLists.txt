@@ -21,5 +21,9 @@ target_link_libraries(harness-agent PRIVATE fmt::fmt-header-only)
 include(CheckLinkerFlag)
 check_linker_flag(CXX -static-pie HAVE_STATIC_PIE)
 if(HAVE_STATIC_PIE)
-  target_link_options(harness-agent PRIVATE -static-pie)
+  # A libstdc++ that was built for glibc before 2.34, as conda-forge's is, names these weakly, so they would be left out.
+  set(of_threads create join detach once key_create key_delete getspecific setspecific mutex_lock mutex_unlock
+    cond_wait cond_signal cond_broadcast cond_destroy rwlock_rdlock rwlock_wrlock rwlock_unlock)
+  list(TRANSFORM of_threads PREPEND LINKER:--undefined=pthread_)
+  target_link_options(harness-agent PRIVATE -static-pie ${of_threads})
 endif()

@@ -30,24 +30,24 @@ constexpr char kHostIsTaken[] = "another run is using this host, or this run lis
 
 // Takes a host-wide lock by binding an abstract socket, which the kernel releases when the agent dies. The lock also
 // excludes other users' agents, because all users of a host share its ports and firewall rules.
-tl::expected<Fd, std::string> claim_host() {
+std::expected<Fd, std::string> claim_host() {
   Fd claim(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const sockaddr_un name = {.sun_family = AF_UNIX, .sun_path = "\0dynamocs-agent"};
   if (claim && bind(claim.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) == 0) return claim;
-  return errno == EADDRINUSE ? tl::unexpected(std::string(kHostIsTaken)) : errno_error("claiming the host");
+  return errno == EADDRINUSE ? std::unexpected(std::string(kHostIsTaken)) : errno_error("claiming the host");
 }
 
 // Creates and locks the agent's folder. Any user can create folders in /var/tmp, so an existing folder is accepted only
 // if we own it and nobody else has access.
-tl::expected<Fd, std::string> claim_folder(const std::string& path) {
+std::expected<Fd, std::string> claim_folder(const std::string& path) {
   if (mkdir(path.c_str(), S_IRWXU) != 0 && errno != EEXIST) return errno_error("creating " + path);
   Fd folder(open(path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
   struct stat about {};
   if (!folder || fstat(folder.get(), &about) != 0 || about.st_uid != geteuid() || (about.st_mode & 0777) != S_IRWXU) {
-    return tl::unexpected(path + " exists but was not created by the harness: move it away");
+    return std::unexpected(path + " exists but was not created by the harness: move it away");
   }
   if (flock(folder.get(), LOCK_EX | LOCK_NB) == 0) return folder;
-  return errno == EWOULDBLOCK ? tl::unexpected(std::string(kHostIsTaken)) : errno_error("locking " + path);
+  return errno == EWOULDBLOCK ? std::unexpected(std::string(kHostIsTaken)) : errno_error("locking " + path);
 }
 
 // Removes our firewall rules if running as root, then empties the agent's folder. If the rules cannot be removed, the
@@ -61,7 +61,7 @@ Status clean_up(const std::string& folder) {
     std::filesystem::remove_all(entry->path(), error);
     if (error) break;
   }
-  if (error) return tl::unexpected(fmt::format("emptying {}: {}", folder, error.message()));
+  if (error) return std::unexpected(fmt::format("emptying {}: {}", folder, error.message()));
   return {};
 }
 
@@ -70,9 +70,9 @@ Status serve_one_run(const std::string& machine, std::chrono::milliseconds lease
   signal(SIGPIPE, SIG_IGN);
   const std::string folder = agent_folder(geteuid());
   const auto host_claim = claim_host();
-  if (!host_claim) return tl::unexpected(host_claim.error());
+  if (!host_claim) return std::unexpected(host_claim.error());
   const auto folder_claim = claim_folder(folder);
-  if (!folder_claim) return tl::unexpected(folder_claim.error());
+  if (!folder_claim) return std::unexpected(folder_claim.error());
   if (fchdir(folder_claim->get()) != 0) return errno_error(folder);  // for files that nodes write to relative paths
   if (Status cleaned = clean_up(folder); !cleaned) return cleaned;
   const std::vector<NfObject> absent = absent_built_ins();

@@ -41,7 +41,7 @@ std::string add_host(std::vector<SshHost>& hosts, SshHost host) {
 HostList parse_hosts(std::string_view text) {
   std::vector<SshHost> hosts;
   const auto utf8 = checkers::as_utf8(text);
-  if (!utf8) return tl::unexpected(utf8.error());
+  if (!utf8) return std::unexpected(utf8.error());
   std::istringstream lines(*utf8);
   int number = 0;
   for (std::string line; std::getline(lines, line);) {
@@ -54,9 +54,9 @@ HostList parse_hosts(std::string_view text) {
     const std::string error =
         more.empty() ? add_host(hosts, std::move(host))
                      : fmt::format("unexpected \"{}\": a line has a host and optionally its address", more);
-    if (!error.empty()) return tl::unexpected(fmt::format("line {}: {}", number, error));
+    if (!error.empty()) return std::unexpected(fmt::format("line {}: {}", number, error));
   }
-  if (hosts.empty()) return tl::unexpected(std::string("the file lists no hosts: write one per line"));
+  if (hosts.empty()) return std::unexpected(std::string("the file lists no hosts: write one per line"));
   return hosts;
 }
 
@@ -66,7 +66,7 @@ HostList read_hosts_file(const std::filesystem::path& file) {
   std::string text(kLargest + 1, '\0');
   in.read(text.data(), static_cast<std::streamsize>(text.size()));
   if (!in.is_open() || in.bad()) return errno_error("the file cannot be read");
-  if (in) return tl::unexpected(fmt::format("the file is larger than {} bytes", kLargest));
+  if (in) return std::unexpected(fmt::format("the file is larger than {} bytes", kLargest));
   text.resize(static_cast<size_t>(in.gcount()));
   return parse_hosts(text);
 }
@@ -75,9 +75,9 @@ HostList parse_host_names(std::string_view list) {
   std::vector<SshHost> hosts;
   std::istringstream names{std::string(list)};
   for (std::string name; std::getline(names, name, ',');) {
-    if (std::string error = add_host(hosts, {name}); !error.empty()) return tl::unexpected(std::move(error));
+    if (std::string error = add_host(hosts, {name}); !error.empty()) return std::unexpected(std::move(error));
   }
-  if (hosts.empty()) return tl::unexpected(std::string("it names no host"));
+  if (hosts.empty()) return std::unexpected(std::string("it names no host"));
   return hosts;
 }
 

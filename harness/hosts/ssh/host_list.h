@@ -2,10 +2,10 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <filesystem>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 namespace harness {
@@ -26,7 +26,7 @@ struct SshSettings {
   std::chrono::milliseconds lease = std::chrono::seconds(15);
 };
 
-using HostList = tl::expected<std::vector<SshHost>, std::string>;
+using HostList = std::expected<std::vector<SshHost>, std::string>;
 
 // Parses a list with one host on each line: DESTINATION [ADDRESS]. A # begins a comment. An error names the faulty
 // line.

@@ -102,20 +102,20 @@ std::string remark_on_loopback(const SshLogin::Options& options) {
 SshLogin::SshLogin(Options options, Subprocess ssh, Fd socket, Fd errors)
     : options_(std::move(options)), ssh_(std::move(ssh)), socket_(std::move(socket)), errors_(std::move(errors)) {}
 
-tl::expected<std::unique_ptr<SshLogin>, std::string> SshLogin::open(const Options& options) {
+std::expected<std::unique_ptr<SshLogin>, std::string> SshLogin::open(const Options& options) {
   const std::string path = find_program("ssh");
-  if (path.empty()) return tl::unexpected(std::string("ssh is not on PATH here: install the package openssh-client"));
+  if (path.empty()) return std::unexpected(std::string("ssh is not on PATH here: install the package openssh-client"));
   auto ends = open_socket_pair(SOCK_STREAM);
-  if (!ends) return tl::unexpected(ends.error());
+  if (!ends) return std::unexpected(ends.error());
   auto& [ours, theirs] = *ends;
   Fd errors(memfd_create("ssh", MFD_CLOEXEC));
   if (!errors) return errno_error("memfd_create");
   auto ssh = Subprocess::start(ssh_command(path, options),
                                {.input = theirs.get(), .output = theirs.get(), .errors = errors.get()});
-  if (!ssh) return tl::unexpected(ssh.error());
+  if (!ssh) return std::unexpected(ssh.error());
   theirs.close();
   auto login = std::make_unique<SshLogin>(options, std::move(*ssh), std::move(ours), std::move(errors));
-  if (const Status started = login->start_agent(); !started) return tl::unexpected(started.error());
+  if (const Status started = login->start_agent(); !started) return std::unexpected(started.error());
   return login;
 }
 
@@ -125,45 +125,45 @@ Status SshLogin::start_agent() {
     return errno_error(fmt::format("the agent {} cannot be read", options_.agent.string()));
   }
   const auto host = await_line(kHostMarker);
-  if (!host) return tl::unexpected(host.error());
+  if (!host) return std::unexpected(host.error());
   std::string system, architecture, client;
   std::istringstream(*host) >> system >> architecture >> client >> client >> facts_.address >> facts_.ssh_port;
   utsname own{};
   uname(&own);
   if (system != own.sysname || architecture != own.machine) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("the host runs {} on {}, but the programs to be copied to it are built for {} on {}", system,
                     architecture, own.sysname, own.machine));
   }
   const auto sent = channel().send_bytes(fmt::format("{}\n{}", agent.view().size(), agent.view()), kLoginLimit);
-  if (!sent) return tl::unexpected(why_refused(sent.error()));
+  if (!sent) return std::unexpected(why_refused(sent.error()));
 
   const auto sudo = await_line(kSudoMarker);
-  if (!sudo) return tl::unexpected(sudo.error());
+  if (!sudo) return std::unexpected(sudo.error());
   facts_.sudo_said = last_words_in(*sudo);
 
   const auto greeting = await_line(kAgentMarker);
-  if (!greeting) return tl::unexpected(greeting.error());
+  if (!greeting) return std::unexpected(greeting.error());
   int version = 0;
   std::istringstream(*greeting) >> version >> facts_.user_id;
   if (version == kAgentVersion) return {};
   (void)close();
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("the agent {} uses protocol version {}, but this harness uses version {}: reinstall both",
                   options_.agent.string(), version, kAgentVersion));
 }
 
 // Returns the rest of the next line that begins with `marker`.
-tl::expected<std::string, std::string> SshLogin::await_line(std::string_view marker) {
+std::expected<std::string, std::string> SshLogin::await_line(std::string_view marker) {
   std::string line;
   std::chrono::milliseconds silent{0};
   for (size_t received = 0; received < kMostChatter;) {
-    if (Signals::interrupted()) return tl::unexpected(std::string("interrupted"));
+    if (Signals::interrupted()) return std::unexpected(std::string("interrupted"));
     const auto byte = channel().receive_bytes(1, kLookForInterrupt);
     if (!byte) {
       silent += kLookForInterrupt;
       if (byte.error() == Channel::Failure::kSilent && silent < kLoginLimit) continue;
-      return tl::unexpected(why_refused(byte.error()));
+      return std::unexpected(why_refused(byte.error()));
     }
     ++received;
     if (*byte != "\n") {
@@ -174,7 +174,7 @@ tl::expected<std::string, std::string> SshLogin::await_line(std::string_view mar
     if (facts_.chatter.empty()) facts_.chatter = line.substr(0, kLongestQuote);
     line.clear();
   }
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("the login prints more than {} bytes, beginning with \"{}\": silence the shell's start-up files",
                   kMostChatter, facts_.chatter));
 }
@@ -240,7 +240,7 @@ Status SshLogin::close() {
   const std::optional<int> code = await_exit(Machine::kRunLimit);
   if (code == 0) return {};
   const std::string said = last_words_in(complaints());
-  return tl::unexpected(said.empty() ? "the agent did not confirm that it had shut down" : said);
+  return std::unexpected(said.empty() ? "the agent did not confirm that it had shut down" : said);
 }
 
 }  // namespace harness

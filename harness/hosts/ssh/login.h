@@ -3,11 +3,11 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <memory>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "harness/base/subprocess.h"
 #include "harness/hosts/agent/channel.h"
@@ -37,7 +37,7 @@ class SshLogin {
   static constexpr std::chrono::seconds kLoginLimit{30};  // how long a host may stay silent during the login
 
   // Logs in, and starts the agent. The error is one sentence, which does not name the host.
-  static tl::expected<std::unique_ptr<SshLogin>, std::string> open(const Options& options);
+  static std::expected<std::unique_ptr<SshLogin>, std::string> open(const Options& options);
   SshLogin(Options options, Subprocess ssh, Fd socket, Fd errors);
 
   const Facts& facts() const { return facts_; }
@@ -50,7 +50,7 @@ class SshLogin {
 
  private:
   Status start_agent();
-  tl::expected<std::string, std::string> await_line(std::string_view marker);
+  std::expected<std::string, std::string> await_line(std::string_view marker);
   std::optional<int> await_exit(std::chrono::milliseconds limit);
   std::string why_refused(Channel::Failure failure);
   std::string complaints() const;

@@ -24,7 +24,7 @@ bool is_hook(std::string_view line) {
 }
 
 Status restore_with(const std::string& program, const std::string& rules) {
-  return run_command({.argv = {program, "--noflush", "--wait"}, .input = rules}).map([](const std::string&) {});
+  return run_command({.argv = {program, "--noflush", "--wait"}, .input = rules}).transform([](const std::string&) {});
 }
 
 // For a table that iptables-save cannot list, because it has rules of nft: removes all that could be ours.
@@ -82,7 +82,8 @@ Status remove_own_rules() {
   const int error = table.look_up() == 0 ? table.remove() : 0;
   const Status four = remove_chains("iptables", NFPROTO_IPV4);
   const Status six = remove_chains("ip6tables", NFPROTO_IPV6);
-  if (error != 0) return tl::unexpected(fmt::format("deleting the table inet {}: {}", kOwnRules, std::strerror(error)));
+  if (error != 0)
+    return std::unexpected(fmt::format("deleting the table inet {}: {}", kOwnRules, std::strerror(error)));
   return four ? six : four;
 }
 

@@ -18,7 +18,9 @@ constexpr std::chrono::milliseconds kShortestTrialCut{100};
 // Does `work` for all hosts at once. An error makes its host unusable.
 void require_of_each(const std::vector<SshSite*>& sites, const std::function<Status(SshSite&)>& work) {
   (void)in_parallel(sites.size(), [&](size_t i) {
-    return work(*sites[i]).or_else([&](const std::string& why) { sites[i]->error = why; });
+    Status done = work(*sites[i]);
+    if (!done) sites[i]->error = done.error();
+    return done;
   });
 }
 
@@ -46,7 +48,7 @@ Status reach_from_here(SshSite& to) {
   const auto knock = [&host] { return try_routes({{"", host.ip}}, host.port, kReachLimit).front(); };
   int error = knock();
   if (error == 0)
-    return tl::unexpected(fmt::format("another program listens on {}:{}, which the node needs", host.ip, host.port));
+    return std::unexpected(fmt::format("another program listens on {}:{}, which the node needs", host.ip, host.port));
   // Behind NAT, the node's address leads to one that only the host knows.
   for (const std::string& address : to.addresses) {
     if (address != host.ip) (void)to.machine->listen(address, host.port);
@@ -54,7 +56,7 @@ Status reach_from_here(SshSite& to) {
   if (Status listens = to.machine->listen(host.ip, host.port); !listens) return listens;
   if (error == ECONNREFUSED) error = knock();
   if (error == 0) return {};
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("clients cannot reach {}:{} from this machine {}", host.ip, host.port, why_unreachable(to, error)));
 }
 
@@ -63,12 +65,12 @@ Status reach_others(SshSite& from, std::vector<SshSite*> others) {
   std::vector<AddressPair> routes;
   for (const SshSite* to : others) routes.emplace_back("", to->site.host.ip);
   const auto errors = from.machine->try_routes(routes, from.site.host.port, kReachLimit);
-  if (!errors) return tl::unexpected(errors.error());
+  if (!errors) return std::unexpected(errors.error());
   for (size_t i = 0; i < others.size(); ++i) {
     if ((*errors)[i] == 0) continue;
     const SshSite& to = *others[i];
-    return tl::unexpected(fmt::format("it cannot reach {} at {}:{} {}", to.label, to.site.host.ip, to.site.host.port,
-                                      why_unreachable(to, (*errors)[i])));
+    return std::unexpected(fmt::format("it cannot reach {} at {}:{} {}", to.label, to.site.host.ip, to.site.host.port,
+                                       why_unreachable(to, (*errors)[i])));
   }
   return {};
 }
@@ -93,8 +95,8 @@ Status try_cut(const SshSite& from, SshSite& to, std::chrono::milliseconds lengt
   const std::vector<AddressPair> routes = routes_between(from, to);
   const auto errors = from.machine->try_routes(routes, to.site.host.port, length);
   const auto dropped = firewall.cut({}).and_then([&firewall] { return firewall.dropped_packets(); });
-  if (!errors || !dropped) return tl::unexpected(errors ? dropped.error() : errors.error());
-  if (!firewall.interference().empty()) return tl::unexpected(firewall.interference());
+  if (!errors || !dropped) return std::unexpected(errors ? dropped.error() : errors.error());
+  if (!firewall.interference().empty()) return std::unexpected(firewall.interference());
   to.site.dropped_before_run = *dropped;
   const auto open = std::find(errors->begin(), errors->end(), 0);
   if (open == errors->end() && *dropped > 0) return {};

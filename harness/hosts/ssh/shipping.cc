@@ -19,7 +19,7 @@ bool separates_paths(char c) { return std::string_view(kAroundPaths).find(c) != 
 Machine::Result<Machine::Words> Shipping::localize(Machine::Words argv) {
   const std::lock_guard lock(mutex_);
   for (std::string& word : argv) {
-    if (const Status done = localize_word(word); !done) return tl::unexpected(done.error());
+    if (const Status done = localize_word(word); !done) return std::unexpected(done.error());
   }
   return argv;
 }
@@ -70,27 +70,27 @@ Status Shipping::ship(const std::filesystem::path& path) {
     files.push_back(entry->path());
     bytes += entry->file_size(dangling);
     if (files.size() > kMostFiles || bytes > kMostBytes) {
-      return tl::unexpected(fmt::format("the folder {} is too large to copy: the limit is {} files and {} MB",
-                                        path.string(), kMostFiles, kMostBytes >> 20));
+      return std::unexpected(fmt::format("the folder {} is too large to copy: the limit is {} files and {} MB",
+                                         path.string(), kMostFiles, kMostBytes >> 20));
     }
   }
-  if (error) return tl::unexpected(fmt::format("reading {}: {}", path.string(), error.message()));
+  if (error) return std::unexpected(fmt::format("reading {}: {}", path.string(), error.message()));
   for (const std::filesystem::path& file : files) {
     if (Status shipped = ship_file(file); !shipped) return shipped;
   }
-  return machine_.run({"mkdir", "-p", copy_of(path)}).map([&](const std::string&) { shipped_.insert(path); });
+  return machine_.run({"mkdir", "-p", copy_of(path)}).transform([&](const std::string&) { shipped_.insert(path); });
 }
 
 // Copies each file only once: overwriting it would fail if it is a program that is running.
 Status Shipping::ship_file(const std::filesystem::path& file) {
   if (shipped_.contains(file.lexically_normal())) return {};
   if (std::error_code ignored; std::filesystem::is_other(file, ignored))
-    return tl::unexpected(file.string() + " cannot be copied: it is not a regular file");
+    return std::unexpected(file.string() + " cannot be copied: it is not a regular file");
   const std::ifstream in(file, std::ios::binary);
   if (!in) return errno_error(file.string() + " cannot be copied: it is not readable");
   std::ostringstream content;
   content << in.rdbuf();
-  return machine_.put(copy_of(file), std::move(content).str(), access(file.c_str(), X_OK) == 0).map([&] {
+  return machine_.put(copy_of(file), std::move(content).str(), access(file.c_str(), X_OK) == 0).transform([&] {
     shipped_.insert(file.lexically_normal());
   });
 }

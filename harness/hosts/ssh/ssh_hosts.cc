@@ -33,7 +33,7 @@ Status log_in(const SshOptions& options, size_t index, SshSite& made) {
                                .wants_root = options.wants_root,
                                .lease = options.settings.lease,
                                .limits = options.limits});
-  if (!login) return tl::unexpected(login.error());
+  if (!login) return std::unexpected(login.error());
   made.facts = (*login)->facts();
   const auto machine = std::make_shared<SshMachine>(
       std::move(*login),
@@ -41,9 +41,9 @@ Status log_in(const SshOptions& options, size_t index, SshSite& made) {
   made.site.machine = made.machine = machine;
   made.site.shares_firewall = false;
   if (const auto confined = options.may_change ? machine->confine_nodes(*options.may_change) : Status(); !confined)
-    return tl::unexpected(refusal_to_start(confined.error()));
+    return std::unexpected(refusal_to_start(confined.error()));
   const auto clocks = machine->measure_clocks();
-  if (!clocks) return tl::unexpected(clocks.error());
+  if (!clocks) return std::unexpected(clocks.error());
   made.clock_ahead = std::chrono::round<std::chrono::milliseconds>(clocks->wall);
   std::ofstream(options.logs / (host.name + ".clock")) << clocks->steady.count() << '\n';  // docs/reference/files.md
   const std::filesystem::path folder = machine->folder();
@@ -58,11 +58,11 @@ Status log_in(const SshOptions& options, size_t index, SshSite& made) {
   host.storage_port = kSshStoragePort;
   host.storage_log = options.logs / (storage_of(host.name) + ".log");
   if (const auto done = made.site.machine->run({"mkdir", host.directory.string()}); !done)
-    return tl::unexpected(done.error());
+    return std::unexpected(done.error());
   if (std::filesystem::exists(options.logs / kAssertionsFolder)) {
-    if (const auto done = machine->collect_assertions(); !done) return tl::unexpected(done.error());
+    if (const auto done = machine->collect_assertions(); !done) return std::unexpected(done.error());
   }
-  return machine->addresses().map(
+  return machine->addresses().transform(
       [&made](std::set<std::string>&& addresses) { made.addresses = std::move(addresses); });
 }
 
@@ -119,13 +119,13 @@ std::string sudo_refusal(const SshLogin::Facts& facts) {
 
 Status make_firewall(SshSite& made, const Firewall::Options& options, const std::set<std::string>& here) {
   if (made.facts.user_id != 0)
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("the harness needs root on that host: log in as root, or allow sudo without a password ({})",
                     sudo_refusal(made.facts)));
   if (is_loopback(made.site.host.ip) || here.contains(made.site.host.ip))
-    return tl::unexpected(
+    return std::unexpected(
         std::string("the harness itself runs on that host, so a partition would also cut off the clients"));
-  return Firewall::create(made.site.machine, options).map([&made](Firewall&& firewall) {
+  return Firewall::create(made.site.machine, options).transform([&made](Firewall&& firewall) {
     made.site.firewall = std::make_shared<Firewall>(std::move(firewall));
   });
 }
@@ -144,7 +144,9 @@ std::vector<SshSite> log_in_to_all(const SshOptions& options) {
   std::filesystem::create_directories(options.logs, ignored);
   std::vector<SshSite> all(options.settings.hosts.size());
   (void)in_parallel(all.size(), [&](size_t i) {
-    return log_in(options, i, all[i]).or_else([&](const std::string& why) { all[i].error = why; });
+    Status done = log_in(options, i, all[i]);
+    if (!done) all[i].error = done.error();
+    return done;
   });
   const auto listed = own_addresses().value_or(std::vector<std::string>());
   const std::set<std::string> here(listed.begin(), listed.end());
@@ -159,7 +161,7 @@ std::vector<SshSite> log_in_to_all(const SshOptions& options) {
   (void)in_parallel(usable.size(), [&](size_t i) {
     SshSite& each = *usable[i];
     Status made = options.wants_root ? make_firewall(each, firewall_options(each, usable), here)
-                                     : tl::unexpected(std::string("this run did not request root access"));
+                                     : std::unexpected(std::string("this run did not request root access"));
     if (!made)
       each.site.why_no_firewall =
           fmt::format("the harness cannot use the firewall of {}: {}", each.label, made.error());
@@ -198,7 +200,7 @@ std::string missing_on(Machine& machine, const std::vector<std::string>& program
 
 }  // namespace
 
-tl::expected<std::unique_ptr<RealHosts>, std::string> connect_hosts(const SshOptions& options) {
+std::expected<std::unique_ptr<RealHosts>, std::string> connect_hosts(const SshOptions& options) {
   const std::vector<SshSite> all = log_in_to_all(options);
   std::vector<std::string> errors;
   std::vector<RealHosts::Site> sites;
@@ -206,7 +208,7 @@ tl::expected<std::unique_ptr<RealHosts>, std::string> connect_hosts(const SshOpt
     if (!each.error.empty()) errors.push_back(fmt::format("host {}: {}", each.label, each.error));
     sites.push_back(each.site);
   }
-  if (!errors.empty()) return tl::unexpected(fmt::format("{}", fmt::join(errors, "\n")));
+  if (!errors.empty()) return std::unexpected(fmt::format("{}", fmt::join(errors, "\n")));
   return std::make_unique<RealHosts>(std::move(sites), description_of_sites(all));
 }
 

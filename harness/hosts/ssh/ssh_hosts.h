@@ -2,12 +2,12 @@
 // of the list, so that a schedule can be replayed on any hosts.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/subprocess.h"
@@ -32,7 +32,7 @@ struct SshOptions {
 
 // Logs in to all hosts at once, and tries their network (proof.h). The error has one line for each host that cannot be
 // used.
-tl::expected<std::unique_ptr<RealHosts>, std::string> connect_hosts(const SshOptions& options);
+std::expected<std::unique_ptr<RealHosts>, std::string> connect_hosts(const SshOptions& options);
 
 // The result of checking one host, for `harness target check`.
 struct HostSurvey {

@@ -39,7 +39,7 @@ SshMachine::~SshMachine() {
 
 Machine::Result<void> SshMachine::start(const std::string& process, const Words& argv) {
   auto command = shipping_.localize(argv);
-  if (!command) return tl::unexpected(command.error());
+  if (!command) return std::unexpected(command.error());
   follow(process + ".log");
   Result<void> started = agent_.start(process, *command);
   if (started || argv.empty() || command->front() != argv.front()) return started;
@@ -69,7 +69,7 @@ Machine::Result<SshMachine::ClockOffsets> SshMachine::measure_clocks() {
     const nanoseconds wall = std::chrono::system_clock::now().time_since_epoch();
     const nanoseconds steady = std::chrono::steady_clock::now().time_since_epoch();
     const auto answer = link_->request({"clocks", options_.name});
-    if (!answer) return tl::unexpected(answer.error());
+    if (!answer) return std::unexpected(answer.error());
     const nanoseconds took = std::chrono::steady_clock::now().time_since_epoch() - steady;
     if (took >= fastest) continue;
     fastest = took;
@@ -83,27 +83,27 @@ Machine::Result<SshMachine::ClockOffsets> SshMachine::measure_clocks() {
 Machine::Result<void> SshMachine::confine_nodes(const std::vector<std::filesystem::path>& may_change) {
   Message request = {"confine", options_.name};
   request.insert(request.end(), may_change.begin(), may_change.end());
-  return link_->request(request).map([](const std::string&) {});
+  return link_->request(request).transform([](const std::string&) {});
 }
 
 Machine::Result<std::set<std::string>> SshMachine::addresses() {
-  return link_->request({"addresses", options_.name}).map([](const std::string& answer) {
+  return link_->request({"addresses", options_.name}).transform([](const std::string& answer) {
     std::istringstream words(answer);
     return std::set<std::string>(std::istream_iterator<std::string>(words), {});
   });
 }
 
 Machine::Result<void> SshMachine::listen(const std::string& address, uint16_t port) {
-  return link_->request({"listen", options_.name, address, std::to_string(port)}).map([](const std::string&) {});
+  return link_->request({"listen", options_.name, address, std::to_string(port)}).transform([](const std::string&) {});
 }
 
 Machine::Result<void> SshMachine::stop_listening() {
-  return link_->request({"unlisten", options_.name}).map([](const std::string&) {});
+  return link_->request({"unlisten", options_.name}).transform([](const std::string&) {});
 }
 
 Machine::Result<void> SshMachine::collect_assertions() {
   return agent_.run({"mkdir", "-m", "1777", fmt::format("{}/{}", folder(), kAssertionsFolder)}, "")
-      .map([this](const std::string&) { collects_assertions_ = true; });
+      .transform([this](const std::string&) { collects_assertions_ = true; });
 }
 
 // Programs may add files of their own, so the host has to be asked for the names.

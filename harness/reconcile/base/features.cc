@@ -33,7 +33,7 @@ bool is_feature(const std::string& field) {
   return found;
 }
 
-tl::expected<Features, std::string> parse_features(const Json& object) {
+std::expected<Features, std::string> parse_features(const Json& object) {
   Features features;
   std::string error;
   each_feature(features, [&]<typename Field>(const char* name, Field& field, const Json& values) {
@@ -41,13 +41,13 @@ tl::expected<Features, std::string> parse_features(const Json& object) {
     if (found == values.end()) error = fmt::format("\"{}\" must be one of {}", name, values.dump());
     field = static_cast<Field>(found - values.begin());
   });
-  if (!error.empty()) return tl::unexpected(error);
-  if (features.sync && !features.live) return tl::unexpected<std::string>(R"("sync" needs "live": true)");
-  if (features.redo && !features.undo) return tl::unexpected<std::string>(R"("redo" needs "undo": true)");
+  if (!error.empty()) return std::unexpected(error);
+  if (features.sync && !features.live) return std::unexpected<std::string>(R"("sync" needs "live": true)");
+  if (features.redo && !features.undo) return std::unexpected<std::string>(R"("redo" needs "undo": true)");
   if (!object.contains("undo_depth")) return features;
   if (!object["undo_depth"].is_number_integer() || object["undo_depth"] < 1)
-    return tl::unexpected<std::string>(R"("undo_depth" must be an integer of at least 1)");
-  if (!features.undo) return tl::unexpected<std::string>(R"("undo_depth" needs "undo": true)");
+    return std::unexpected<std::string>(R"("undo_depth" must be an integer of at least 1)");
+  if (!features.undo) return std::unexpected<std::string>(R"("undo_depth" needs "undo": true)");
   object["undo_depth"].get_to(features.undo_depth);
   return features;
 }

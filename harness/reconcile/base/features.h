@@ -28,7 +28,7 @@ struct Features {
 
 bool is_feature(const std::string& field);
 // Reads those fields of the object that are features.
-tl::expected<Features, std::string> parse_features(const Json& object);
+std::expected<Features, std::string> parse_features(const Json& object);
 Json to_json(const Features& features);  // has only the fields that differ from their defaults
 
 }  // namespace harness::reconcile

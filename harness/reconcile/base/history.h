@@ -110,7 +110,7 @@ struct History {
 // The format is in docs/reference/files.md. The error says what is wrong, and in which step.
 Json to_json(const Step& step);
 std::string to_file(const History& history);
-tl::expected<History, std::string> parse_history(const std::string& text);
+std::expected<History, std::string> parse_history(const std::string& text);
 
 // Returns an error message if an increment in `amounts` is too large, and otherwise "".
 std::string check_amounts(const std::vector<int64_t>& amounts);

@@ -155,7 +155,7 @@ std::string to_file(const History& history) {
       fmt::join(steps, ","));
 }
 
-tl::expected<History, std::string> parse_history(const std::string& text) {
+std::expected<History, std::string> parse_history(const std::string& text) {
   std::string place;
   try {
     const Json json = Json::parse(text, [](int depth, Json::parse_event_t, Json&) {
@@ -164,10 +164,10 @@ tl::expected<History, std::string> parse_history(const std::string& text) {
       return true;
     });
     if (!json.is_object() || json.value("format", Json()) != kFormat || !json.value("steps", Json()).is_array()) {
-      return tl::unexpected<std::string>("this is not a history saved by harness fuzz reconcile");
+      return std::unexpected<std::string>("this is not a history saved by harness fuzz reconcile");
     }
     if (!json.at("version").is_number() || json["version"] != std::clamp(json["version"].get<int>(), 1, kVersion)) {
-      return tl::unexpected(
+      return std::unexpected(
           fmt::format("the file has format version {}, but this program supports only versions 1 to {}",
                       json["version"].dump(), kVersion));
     }
@@ -179,10 +179,10 @@ tl::expected<History, std::string> parse_history(const std::string& text) {
     }
     return history;
   } catch (const std::invalid_argument& error) {
-    return tl::unexpected(place + error.what());
+    return std::unexpected(place + error.what());
   } catch (const Json::exception& error) {
     const std::string what = error.what();  // "[json.exception.NAME] reason"
-    return tl::unexpected(place + what.substr(what.find("] ") + 2));
+    return std::unexpected(place + what.substr(what.find("] ") + 2));
   }
 }
 

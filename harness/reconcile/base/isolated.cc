@@ -24,12 +24,12 @@ bool Isolated::rehearse(const std::function<void()>& work) {
   return true;
 }
 
-tl::expected<Answer, NoAnswer> Isolated::ask(const Request& request) {
+std::expected<Answer, NoAnswer> Isolated::ask(const Request& request) {
   if (end_) {
     if (const auto texts = read(Tag::kNoAnswer))
-      return tl::unexpected(NoAnswer{std::string((*texts)[0]), std::string((*texts)[1])});
+      return std::unexpected(NoAnswer{std::string((*texts)[0]), std::string((*texts)[1])});
     const auto texts = read(Tag::kAnswer);
-    if (!texts) return tl::unexpected(end_of_child("then " + to_brief_text(request)));
+    if (!texts) return std::unexpected(end_of_child("then " + to_brief_text(request)));
     const auto& [fields, state, delta] = *texts;
     return Answer{fields.empty() ? Json() : Json::from_cbor(fields, true, false), std::string(state),
                   std::string(delta)};
@@ -48,10 +48,10 @@ void Isolated::begin_history() {
   inner_.begin_history();
 }
 
-tl::expected<void, NoAnswer> Isolated::end_history() {
-  if (!end_) return inner_.end_history().map([this] { write(Tag::kEnd, {}); });
+std::expected<void, NoAnswer> Isolated::end_history() {
+  if (!end_) return inner_.end_history().transform([this] { write(Tag::kEnd, {}); });
   if (end_->finished) return {};
-  return tl::unexpected(end_of_child(read(Tag::kEnd) ? "after this history, the process" : "then a destructor"));
+  return std::unexpected(end_of_child(read(Tag::kEnd) ? "after this history, the process" : "then a destructor"));
 }
 
 std::string Isolated::show_state(const std::string& state) const {

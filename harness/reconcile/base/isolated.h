@@ -19,10 +19,10 @@ class Isolated : public Reconciler {
   Isolated(Reconciler& inner, std::chrono::milliseconds timeout) : inner_(inner), timeout_(timeout) {}
 
   bool rehearse(const std::function<void()>& work) override;
-  tl::expected<Answer, NoAnswer> ask(const Request& request) override;
+  std::expected<Answer, NoAnswer> ask(const Request& request) override;
   Json describe() override { return inner_.describe(); }
   void begin_history() override;
-  tl::expected<void, NoAnswer> end_history() override;
+  std::expected<void, NoAnswer> end_history() override;
   std::string show_state(const std::string& state) const override;
   std::string show_delta(const std::string& delta) const override;
   void restart(Manner manner) override { manner_ = manner; }

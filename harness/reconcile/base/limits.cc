@@ -86,18 +86,18 @@ bool Limits::allows_clocks(int64_t earliest, int64_t latest) const {
          static_cast<size_t>(latest - earliest) + kMaxTicks <= max_time_span;
 }
 
-tl::expected<Limits, std::string> parse_limits(const Json& json) {
-  if (!json.is_object()) return tl::unexpected<std::string>(R"(limits must be an object, such as {"max_items":100})");
+std::expected<Limits, std::string> parse_limits(const Json& json) {
+  if (!json.is_object()) return std::unexpected<std::string>(R"(limits must be an object, such as {"max_items":100})");
   Limits limits;
   for (const auto& entry : json.items()) {
     const std::string why = set_limit(limits, entry.key(), entry.value());
-    if (!why.empty()) return tl::unexpected(fmt::format("the limit \"{}\" {}", abbreviated(entry.key()), why));
+    if (!why.empty()) return std::unexpected(fmt::format("the limit \"{}\" {}", abbreviated(entry.key()), why));
   }
   if (const size_t most = std::min(limits.max_length, kMaxMinLength); limits.min_length > most) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("the limit \"min_length\" is {}, but must be at most {}", limits.min_length, most));
   }
-  if (plain_names(limits).items.empty()) return tl::unexpected<std::string>("no item name satisfies these limits");
+  if (plain_names(limits).items.empty()) return std::unexpected<std::string>("no item name satisfies these limits");
   return limits;
 }
 

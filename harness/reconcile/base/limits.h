@@ -37,7 +37,7 @@ struct Limits {
   bool operator==(const Limits&) const = default;
 };
 
-tl::expected<Limits, std::string> parse_limits(const Json& json);
+std::expected<Limits, std::string> parse_limits(const Json& json);
 Json to_json(const Limits& limits);  // has only the fields that set a limit
 
 // Splits valid UTF-8 into its characters.

@@ -4,12 +4,12 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <functional>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 namespace harness::reconcile {
 
@@ -54,7 +54,7 @@ class Reconciler {
  public:
   virtual ~Reconciler() = default;
   // After an error the next request goes to a new process.
-  virtual tl::expected<Answer, NoAnswer> ask(const Request& request) = 0;
+  virtual std::expected<Answer, NoAnswer> ask(const Request& request) = 0;
   // The answer to {"op":"describe"}, or null from a program that does not know this request.
   virtual Json describe() = 0;
   // True if describe() is null only because the answer did not come before the timeout, or before a stop.
@@ -63,7 +63,7 @@ class Reconciler {
   // No state or delta from before this call is used again.
   virtual void begin_history() {}
   // Follows the last request of a history, and the last call that shows one of its states.
-  virtual tl::expected<void, NoAnswer> end_history() { return {}; }
+  virtual std::expected<void, NoAnswer> end_history() { return {}; }
   // A state or a delta of the current history as JSON text for reports, or "" if it cannot be shown.
   virtual std::string show_state(const std::string& state) const { return state; }
   virtual std::string show_delta(const std::string& delta) const { return delta; }

@@ -181,10 +181,10 @@ bool updates_are_local(const KindInfo& kind, std::optional<bool> wanted) {
   return kind.contexts == KindInfo::Contexts::kNever || wanted.value_or(kind.contexts != KindInfo::Contexts::kDefault);
 }
 
-tl::expected<const KindInfo*, std::string> kind_named(const std::string& name) {
+std::expected<const KindInfo*, std::string> kind_named(const std::string& name) {
   const size_t depth = depth_of_maps(name);
   if (depth > kDeepestMap)
-    return tl::unexpected(fmt::format("maps may be nested at most {} levels deep, not {}", kDeepestMap, depth));
+    return std::unexpected(fmt::format("maps may be nested at most {} levels deep, not {}", kDeepestMap, depth));
   const std::string innermost = is_laws(name) ? "laws" : name.substr(depth * kMapPrefix.size());
   std::vector<std::string> names;
   for (const KindInfo& kind : kinds()) {
@@ -192,7 +192,7 @@ tl::expected<const KindInfo*, std::string> kind_named(const std::string& name) {
     if (kind.name == innermost) return &kind;
     names.emplace_back(kind.name);
   }
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("{} {}, map:KIND", depth > 0 ? "a map may hold" : "there are", fmt::join(names, ", ")));
 }
 

@@ -115,7 +115,7 @@ bool updates_are_local(const KindInfo& kind, std::optional<bool> wanted);
 
 // Looks up a kind of CRDT by name. For "map:map:counter" it returns the kind "counter", and for "laws:text" the kind
 // "laws". The error lists the kinds that exist.
-tl::expected<const KindInfo*, std::string> kind_named(const std::string& name);
+std::expected<const KindInfo*, std::string> kind_named(const std::string& name);
 
 // Makes the model for `rules.kind`, which must be a kind that exists.
 std::unique_ptr<Model> make_model(const Rules& rules);

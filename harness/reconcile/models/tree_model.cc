@@ -122,21 +122,21 @@ class TreeModel : public EditModel {
   }
 
   // The error says why the value is not a tree.
-  static tl::expected<Parents, std::string> parents_in(const Json& shown) {
+  static std::expected<Parents, std::string> parents_in(const Json& shown) {
     Parents parents;
     for (const auto& entry : shown.items()) {
       for (const Json& child : entry.value()) {
         if (!parents.emplace(child.get<std::string>(), entry.key()).second)
-          return tl::unexpected(printed_name(child) + " must appear only once");
+          return std::unexpected(printed_name(child) + " must appear only once");
       }
     }
     std::set<std::string> rooted{"root"};
     for (const auto& entry : parents) {
       std::set<std::string> path;
       for (std::string node = entry.first; !rooted.contains(node); node = parents.at(node)) {
-        if (!parents.contains(node)) return tl::unexpected(printed_name(node) + " has children and no parent");
+        if (!parents.contains(node)) return std::unexpected(printed_name(node) + " has children and no parent");
         if (!path.insert(node).second)
-          return tl::unexpected(printed_name(node) + " is its own ancestor: that is a cycle");
+          return std::unexpected(printed_name(node) + " is its own ancestor: that is a cycle");
       }
       rooted.merge(path);
     }

@@ -25,14 +25,14 @@ class UnderOldName : public Reconciler {
  public:
   UnderOldName(Reconciler& inner, const std::string& kind) : inner_(inner), kind_(kind) {}
 
-  tl::expected<Answer, NoAnswer> ask(const Request& request) override {
+  std::expected<Answer, NoAnswer> ask(const Request& request) override {
     Request renamed = request;
     renamed.kind = kind_;
     return inner_.ask(renamed);
   }
   Json describe() override { return inner_.describe(); }
   void begin_history() override { inner_.begin_history(); }
-  tl::expected<void, NoAnswer> end_history() override { return inner_.end_history(); }
+  std::expected<void, NoAnswer> end_history() override { return inner_.end_history(); }
   std::string show_state(const std::string& state) const override { return inner_.show_state(state); }
   std::string show_delta(const std::string& delta) const override { return inner_.show_delta(delta); }
   bool rehearse(const std::function<void()>& work) override { return inner_.rehearse(work); }

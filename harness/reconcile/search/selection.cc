@@ -22,11 +22,11 @@ struct Description {
   Features features;
 };
 
-tl::expected<Description, std::string> parse_description(const Json& json) {
+std::expected<Description, std::string> parse_description(const Json& json) {
   Description description;
   if (json.is_null()) return description;
   const auto wrong = [&json](const std::string& why) {
-    return tl::unexpected(fmt::format("the program describes itself as {}: {}", abbreviated(json.dump()), why));
+    return std::unexpected(fmt::format("the program describes itself as {}: {}", abbreviated(json.dump()), why));
   };
   const auto is_list_of = [](const Json& list, bool (Json::*is)() const noexcept) {
     return list.is_array() && !list.empty() &&
@@ -68,7 +68,7 @@ tl::expected<Description, std::string> parse_description(const Json& json) {
   return description;
 }
 
-tl::expected<Rules, std::string> rules_for(const std::string& kind, const Wishes& wishes, const Description& program) {
+std::expected<Rules, std::string> rules_for(const std::string& kind, const Wishes& wishes, const Description& program) {
   Rules rules{.kind = kind,
               .replicas = wishes.replicas,
               .local = updates_are_local(*kind_named(kind).value(), wishes.local ? wishes.local : program.local),
@@ -79,22 +79,23 @@ tl::expected<Rules, std::string> rules_for(const std::string& kind, const Wishes
               .rising_times = wishes.rising_times,
               .limits = wishes.limits.value_or(program.limits),
               .features = program.features};
-  if (const std::string why = check_rules(rules); !why.empty()) return tl::unexpected(why);
-  if (const std::string why = check_amounts(rules.amounts); !why.empty()) return tl::unexpected(why);
+  if (const std::string why = check_rules(rules); !why.empty()) return std::unexpected(why);
+  if (const std::string why = check_amounts(rules.amounts); !why.empty()) return std::unexpected(why);
   if (rules.replicas > 1 && !rules.merges && rules.deltas == Deltas::kNone) {
-    return tl::unexpected<std::string>(
+    return std::unexpected<std::string>(
         "the program does not implement merge, so its replicas must exchange deltas: use --deltas causal or --deltas "
         "any");
   }
   if (is_laws(kind) && rules.replicas == 1)
-    return tl::unexpected<std::string>("--kind laws needs two replicas or more");
+    return std::unexpected<std::string>("--kind laws needs two replicas or more");
   if (is_laws(kind) && rules.state_limit > 0) {
-    return tl::unexpected<std::string>(
+    return std::unexpected<std::string>(
         "--state-limit cannot be used with --kind laws: without a model, the harness does not know which operations "
         "remove everything");
   }
   if (rules.state_limit > 0 && rules.limits.max_updates != Limits::kNone) {
-    return tl::unexpected<std::string>("--state-limit needs long histories, which the limit \"max_updates\" rules out");
+    return std::unexpected<std::string>(
+        "--state-limit needs long histories, which the limit \"max_updates\" rules out");
   }
   return rules;
 }
@@ -151,29 +152,29 @@ std::string check_rules(const Rules& rules) {
   return "";
 }
 
-tl::expected<History, std::string> load_history(const std::string& text) {
+std::expected<History, std::string> load_history(const std::string& text) {
   auto history = parse_history(text);
   if (!history) return history;
   Rules& rules = history->rules;
   const auto known = kind_named(rules.kind);
-  if (!known) return tl::unexpected(fmt::format("kind \"{}\": {}", rules.kind, known.error()));
+  if (!known) return std::unexpected(fmt::format("kind \"{}\": {}", rules.kind, known.error()));
   rules.local = updates_are_local(**known, rules.local);
-  if (const std::string why = check_rules(rules); !why.empty()) return tl::unexpected(why);
+  if (const std::string why = check_rules(rules); !why.empty()) return std::unexpected(why);
   return history;
 }
 
-tl::expected<Selection, std::string> select_searches(Reconciler& reconciler, const Wishes& wishes,
-                                                     const std::function<bool()>& stop) {
+std::expected<Selection, std::string> select_searches(Reconciler& reconciler, const Wishes& wishes,
+                                                      const std::function<bool()>& stop) {
   for (const std::string& kind : wishes.kinds) {
     const auto known = kind_named(kind);
-    if (!known) return tl::unexpected(fmt::format("--kind \"{}\": {}, all", kind, known.error()));
+    if (!known) return std::unexpected(fmt::format("--kind \"{}\": {}, all", kind, known.error()));
     if (wishes.local == false && updates_are_local(**known, false)) {
-      return tl::unexpected(fmt::format(
+      return std::unexpected(fmt::format(
           "--contexts cannot be used with {}: its updates always apply to the replica's current state", kind));
     }
   }
   auto program = parse_description(reconciler.describe());
-  if (!program) return tl::unexpected(program.error());
+  if (!program) return std::unexpected(program.error());
   // The late answer may declare a unit. No edit is made without that answer, so any unit will do.
   if (reconciler.description_is_late()) program->features.text_unit = Features::TextUnit::kCodePoints;
   const std::vector<std::string>& described = program->kinds;
@@ -182,7 +183,7 @@ tl::expected<Selection, std::string> select_searches(Reconciler& reconciler, con
   std::vector<Rules> all;
   for (const std::string& kind : wanted_kinds(wishes, described)) {
     const auto rules = rules_for(kind, wishes, *program);
-    if (!rules) return tl::unexpected(rules.error());
+    if (!rules) return std::unexpected(rules.error());
     all.push_back(*rules);
     const bool certain = described.empty() ? !wishes.kinds.empty() || reconciler.description_is_late()
                                            : std::count(described.begin(), described.end(), kind) > 0;
@@ -192,8 +193,8 @@ tl::expected<Selection, std::string> select_searches(Reconciler& reconciler, con
     } else if (described.empty()) {
       selection.lacking.push_back(kind);
     } else {
-      return tl::unexpected(fmt::format("--kind {0}: the program does not implement {0}; it implements {1}", kind,
-                                        fmt::join(described, ", ")));
+      return std::unexpected(fmt::format("--kind {0}: the program does not implement {0}; it implements {1}", kind,
+                                         fmt::join(described, ", ")));
     }
   }
   reconciler.restart({});

@@ -35,11 +35,11 @@ struct Selection {
 std::string check_rules(const Rules& rules);
 
 // Reads the text of a saved history, and checks its rules.
-tl::expected<History, std::string> load_history(const std::string& text);
+std::expected<History, std::string> load_history(const std::string& text);
 
 // Decides which kinds of CRDT to search. Returns an error if the command line or the program's self-description is
 // invalid. Once `stop` returns true, requests may have been cancelled, so no kind counts as unsupported.
-tl::expected<Selection, std::string> select_searches(
+std::expected<Selection, std::string> select_searches(
     Reconciler& reconciler, const Wishes& wishes, const std::function<bool()>& stop = [] { return false; });
 
 }  // namespace harness::reconcile

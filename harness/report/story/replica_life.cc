@@ -59,14 +59,14 @@ class NodeLog {
     for (auto& [place, copy] : copies_) by_hash_[{place.first, node::hash64(place.second)}] = &copy;
   }
 
-  tl::expected<void, std::string> read(std::string_view log, RoutingTables& tables,
-                                       std::vector<unsigned>& repaired_slots) {
+  std::expected<void, std::string> read(std::string_view log, RoutingTables& tables,
+                                        std::vector<unsigned>& repaired_slots) {
     while (const auto entry = ChangeLog::read(log)) {
       if (const auto* started = std::get_if<ChangeLog::Started>(&*entry)) {
         settle_start();
         if (started->version != ChangeLog::kVersion) {
-          return tl::unexpected(fmt::format("it has version {}, and this program reads version {}", started->version,
-                                            ChangeLog::kVersion));
+          return std::unexpected(fmt::format("it has version {}, and this program reads version {}", started->version,
+                                             ChangeLog::kVersion));
         }
         if (!started->table.empty()) tables.add(time(started->at), started->table);
         began_ = time(started->at);
@@ -176,8 +176,8 @@ std::vector<std::string> homes_at(const KeyLife& life, Nanos time) {
   return homes;
 }
 
-tl::expected<Lives, std::string> read_lives(const std::filesystem::path& run, const std::set<std::string>& keys,
-                                            Nanos zero) {
+std::expected<Lives, std::string> read_lives(const std::filesystem::path& run, const std::set<std::string>& keys,
+                                             Nanos zero) {
   std::map<std::string, std::filesystem::path> logs;
   std::error_code none;
   for (const auto& file : std::filesystem::directory_iterator(run / "nodes", none)) {
@@ -192,9 +192,9 @@ tl::expected<Lives, std::string> read_lives(const std::filesystem::path& run, co
   std::vector<unsigned> repairs;
   for (const auto& [node, path] : logs) {
     const auto log = read_file(path);
-    if (!log) return tl::unexpected(log.error());
+    if (!log) return std::unexpected(log.error());
     if (auto read = NodeLog(node, names, lives, zero + clock_offset(path)).read(*log, tables, repairs); !read) {
-      return tl::unexpected(fmt::format("{}: {}", path.string(), read.error()));
+      return std::unexpected(fmt::format("{}: {}", path.string(), read.error()));
     }
   }
   std::ranges::sort(repairs);

@@ -1,12 +1,12 @@
 // Reads the nodes' change logs (node/change_log.h): what each node held for a key, change by change.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/history.h"
@@ -46,7 +46,7 @@ using Lives = std::map<std::string, KeyLife>;  // by key of the store
 
 // Reads the change logs in a run's folder; the result is empty if there are none. `zero` is the nodes' clock value at
 // the start of the history (clock_zero_ns in results.json). An error names the file and what is wrong with it.
-tl::expected<Lives, std::string> read_lives(const std::filesystem::path& run, const std::set<std::string>& keys,
-                                            checkers::Nanos zero);
+std::expected<Lives, std::string> read_lives(const std::filesystem::path& run, const std::set<std::string>& keys,
+                                             checkers::Nanos zero);
 
 }  // namespace harness

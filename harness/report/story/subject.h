@@ -2,9 +2,9 @@
 // "story".
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/verdict.h"

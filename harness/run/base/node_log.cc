@@ -107,13 +107,13 @@ std::string log_ends(const std::filesystem::path& folder, const std::vector<std:
   return text;
 }
 
-tl::expected<std::vector<checkers::NodeLog>, std::string> read_logs(const std::filesystem::path& run) {
+std::expected<std::vector<checkers::NodeLog>, std::string> read_logs(const std::filesystem::path& run) {
   std::vector<checkers::NodeLog> logs;
   std::error_code ignored;
   for (const auto& entry : std::filesystem::directory_iterator(run / "nodes", ignored)) {
     if (entry.path().extension() != ".log") continue;
     auto text = read_file(entry.path());
-    if (!text) return tl::unexpected(text.error());
+    if (!text) return std::unexpected(text.error());
     logs.push_back({entry.path().stem().string(), std::move(*text)});
   }
   std::sort(logs.begin(), logs.end(), [](const auto& a, const auto& b) { return a.node < b.node; });

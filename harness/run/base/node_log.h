@@ -1,9 +1,9 @@
 // Reads the logs of nodes: crash reports, their last lines, and the whole text for the checker `logs`.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/check_options.h"
@@ -25,6 +25,6 @@ std::string log_tail(const std::filesystem::path& log, size_t lines, std::stream
 std::string log_ends(const std::filesystem::path& folder, const std::vector<std::string>& nodes);
 
 // The logs that a run left in its directory (nodes/n1.log …), by name.
-tl::expected<std::vector<checkers::NodeLog>, std::string> read_logs(const std::filesystem::path& run);
+std::expected<std::vector<checkers::NodeLog>, std::string> read_logs(const std::filesystem::path& run);
 
 }  // namespace harness

@@ -14,13 +14,13 @@ namespace harness {
 
 using checkers::Nanos;
 
-tl::expected<std::unique_ptr<Recorder>, std::string> Recorder::create(const std::filesystem::path& file,
-                                                                      checkers::TestInfo test, const Loop& loop) {
+std::expected<std::unique_ptr<Recorder>, std::string> Recorder::create(const std::filesystem::path& file,
+                                                                       checkers::TestInfo test, const Loop& loop) {
   int fd = open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
-  if (fd < 0) return tl::unexpected(fmt::format("cannot write {}: {}", file.string(), strerror(errno)));
+  if (fd < 0) return std::unexpected(fmt::format("cannot write {}: {}", file.string(), strerror(errno)));
   std::unique_ptr<Recorder> recorder(new Recorder(fd, file, std::move(test), loop));
   recorder->write_out(checkers::to_line(recorder->history_.test));
-  if (std::string error = recorder->error(); !error.empty()) return tl::unexpected(error);
+  if (std::string error = recorder->error(); !error.empty()) return std::unexpected(error);
   recorder->writer_ = std::thread([r = recorder.get()] { r->write_loop(); });
   return recorder;
 }
@@ -98,7 +98,7 @@ const checkers::History& Recorder::settled() {
   return history_;
 }
 
-tl::expected<checkers::History, std::string> Recorder::finish() {
+std::expected<checkers::History, std::string> Recorder::finish() {
   discard_records();
   if (fd_ < 0) return std::move(history_);
   {
@@ -108,7 +108,7 @@ tl::expected<checkers::History, std::string> Recorder::finish() {
   }
   writer_.join();
   assert(pending_.empty() && "the writer ends only when it has taken every record");
-  if (!error_.empty()) return tl::unexpected(error_);
+  if (!error_.empty()) return std::unexpected(error_);
   return std::move(history_);
 }
 

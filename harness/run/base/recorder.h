@@ -4,13 +4,13 @@
 #pragma once
 
 #include <condition_variable>
+#include <expected>
 #include <filesystem>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
 #include <thread>
-#include <tl/expected.hpp>
 #include <variant>
 #include <vector>
 
@@ -33,8 +33,8 @@ inline checkers::Event nemesis_record(std::string_view name, checkers::Value val
 class Recorder {
  public:
   // Creates the history file and writes its first record. An error names the file. `loop` supplies the run's clock.
-  static tl::expected<std::unique_ptr<Recorder>, std::string> create(const std::filesystem::path& file,
-                                                                     checkers::TestInfo test, const Loop& loop);
+  static std::expected<std::unique_ptr<Recorder>, std::string> create(const std::filesystem::path& file,
+                                                                      checkers::TestInfo test, const Loop& loop);
   // Keeps the history in memory only.
   Recorder(checkers::TestInfo test, const Loop& loop);
   ~Recorder();
@@ -65,7 +65,7 @@ class Recorder {
   // is added.
   const checkers::History& settled();
   // Closes the file; later records are dropped. Call it once. The error says what could not be written.
-  tl::expected<checkers::History, std::string> finish();
+  std::expected<checkers::History, std::string> finish();
   // Not empty once writing failed (a full disk): the run should end.
   std::string error() const;
 

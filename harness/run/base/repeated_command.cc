@@ -37,7 +37,7 @@ void RepeatedCommand::look() {
   if (Signals::interrupted() || io_.loop().now() >= deadline_) {
     if (attempt_) (void)end_attempt();
     if (error_.empty()) error_ = "the command did not finish" + (output_.empty() ? "" : ": " + output_);
-    return std::exchange(done_, nullptr)(tl::unexpected(Signals::interrupted() ? "the run was interrupted" : error_));
+    return std::exchange(done_, nullptr)(std::unexpected(Signals::interrupted() ? "the run was interrupted" : error_));
   }
   if (!attempt_) {
     if (const auto started = start(); !started) return std::exchange(done_, nullptr)(started);
@@ -45,14 +45,14 @@ void RepeatedCommand::look() {
   timer_.arm(kLookAgain);
 }
 
-tl::expected<void, std::string> RepeatedCommand::start() {
+std::expected<void, std::string> RepeatedCommand::start() {
   auto pipe = open_pipe();
-  if (!pipe) return tl::unexpected(pipe.error());
+  if (!pipe) return std::unexpected(pipe.error());
   pipe_ = std::move(*pipe);
   ::fcntl(pipe_.reader.get(), F_SETFL, O_NONBLOCK);
   const Fd nothing = open_to_read("/dev/null");
   auto program = io_.start(argv_, {.input = nothing.get(), .output = pipe_.writer.get(), .errors = pipe_.writer.get()});
-  if (!program) return tl::unexpected(program.error());
+  if (!program) return std::unexpected(program.error());
   attempt_ = std::move(*program);
   output_.clear();
   readable_ = io_.watch(pipe_.reader.get(), Io::Ready::kToRead, [this] { read_output(); });
@@ -66,7 +66,7 @@ void RepeatedCommand::read_output() {
   attempt_->wake();
 }
 
-tl::expected<void, std::string> RepeatedCommand::end_attempt() {
+std::expected<void, std::string> RepeatedCommand::end_attempt() {
   const Subprocess::End end = attempt_->kill();
   read_output();
   output_ += attempt_->why_not_executed();
@@ -74,10 +74,10 @@ tl::expected<void, std::string> RepeatedCommand::end_attempt() {
   readable_.reset();
   attempt_.reset();
   if (end.code == 0 && end.signal == 0) return {};
-  return tl::unexpected(fmt::format("{} exited with {} {}: {}",
-                                    std::filesystem::path(argv_.front()).filename().string(),
-                                    end.signal == 0 ? "code" : "signal", end.signal == 0 ? end.code : end.signal,
-                                    output_.empty() ? "no message" : output_));
+  return std::unexpected(fmt::format("{} exited with {} {}: {}",
+                                     std::filesystem::path(argv_.front()).filename().string(),
+                                     end.signal == 0 ? "code" : "signal", end.signal == 0 ? end.code : end.signal,
+                                     output_.empty() ? "no message" : output_));
 }
 
 }  // namespace harness

@@ -14,7 +14,7 @@ namespace harness {
 class RepeatedCommand {
  public:
   // The error says how the last attempt went. The function is called once, from the loop, and may destroy this object.
-  using Done = std::function<void(const tl::expected<void, std::string>&)>;
+  using Done = std::function<void(const std::expected<void, std::string>&)>;
 
   // An empty command succeeds. Ctrl-C counts as the deadline.
   RepeatedCommand(Io& io, std::vector<std::string> argv, SteadyClock::time_point deadline, Done done);
@@ -25,9 +25,9 @@ class RepeatedCommand {
 
  private:
   void look();
-  tl::expected<void, std::string> start();
+  std::expected<void, std::string> start();
   void read_output();
-  tl::expected<void, std::string> end_attempt();
+  std::expected<void, std::string> end_attempt();
 
   Io& io_;
   const std::vector<std::string> argv_;

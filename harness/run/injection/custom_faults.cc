@@ -17,10 +17,10 @@ namespace {
 //   - when the fault ends, it may restart the node with other arguments.
 Hosts::Status change_node(Hosts& hosts, bool begins, const CustomCommands& commands, const std::string& node) {
   using Id = nemesis::FaultEvent::Action;
-  if (begins && commands.wipes_node) return hosts.apply_to(Id::kLoseDisk, {node}).map([](const auto&) {});
+  if (begins && commands.wipes_node) return hosts.apply_to(Id::kLoseDisk, {node}).transform([](const auto&) {});
   if (begins || commands.restart.empty()) return {};
   hosts.prepare_upgrade(node, commands.restart);
-  return hosts.apply_to(Id::kUpgrade, {node}).map([](const auto&) {});
+  return hosts.apply_to(Id::kUpgrade, {node}).transform([](const auto&) {});
 }
 
 }  // namespace
@@ -67,7 +67,7 @@ void CustomFaults::carry_out(nemesis::FaultEvent::Action action, const std::stri
 void CustomFaults::finish(const nemesis::FaultEvent& event, const Hosts::Status& command) {
   const bool begins = event.action == nemesis::FaultEvent::Action::kBeginCustom;
   const std::string& node = event.nodes.front();
-  const auto status = std::make_shared<Hosts::Status>(command.map_error([this](const std::string& why) {
+  const auto status = std::make_shared<Hosts::Status>(command.transform_error([this](const std::string& why) {
     return fmt::format("its command did not succeed within {}: {}", to_flag(limit_), why);
   }));
   environment_.worker.run(

@@ -140,7 +140,7 @@ void MemberChanges::begin(const FaultEvent& one, const checkers::Value& more) {
         if (dies) *applied = hosts.apply_to(FaultEvent::Action::kKill, {node});
         for (const auto& [process, argv] : commands) {
           if (!joins || !*applied) break;
-          if (const auto started = hosts.start(process, argv); !started) *applied = tl::unexpected(started.error());
+          if (const auto started = hosts.start(process, argv); !started) *applied = std::unexpected(started.error());
         }
       },
       [this, one, node, joins, dies, was_member, applied] {

@@ -6,7 +6,7 @@
 
 namespace harness {
 
-tl::expected<void, std::string> MainPhase::run() {
+std::expected<void, std::string> MainPhase::run() {
   run_.environment.worker.run_and_wait([](Hosts& hosts) { hosts.before_faults(); });
   run_.recorder.start_clock();
   run_.recorder.phase("main");
@@ -23,7 +23,7 @@ tl::expected<void, std::string> MainPhase::run() {
   length_ = run_.loop.now() - start;
   operations_ = run_.clients.counts().done();
   run_.clients.stop();
-  if (run_.failed) return tl::unexpected(run_.recorder.error());
+  if (run_.failed) return std::unexpected(run_.recorder.error());
   return {};
 }
 

@@ -3,8 +3,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "harness/run/context.h"
 #include "harness/settings/calm_start.h"
@@ -16,7 +16,7 @@ class MainPhase {
   explicit MainPhase(RunContext& run) : run_(run) {}
 
   // Fails if the history cannot be written. The progress display and the reports of --live go on after the call.
-  tl::expected<void, std::string> run();
+  std::expected<void, std::string> run();
   void end_early() { load_ended_ = true; }
 
   std::chrono::nanoseconds length() const { return length_; }

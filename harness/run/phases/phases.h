@@ -8,8 +8,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <utility>
 #include <vector>
 
@@ -27,7 +27,7 @@ class Phases {
 
   // The functions below run the phases, and are called in the order listed. An error says what the harness or the
   // system under test failed to do.
-  using Status = tl::expected<void, std::string>;
+  using Status = std::expected<void, std::string>;
   Status start_nodes();
   Status main_phase();
   void heal();

@@ -63,7 +63,7 @@ Startup::Status Startup::start_node(size_t node) {
 Startup::Status Startup::start_process(const std::string& name, const std::vector<std::string>& command) {
   if (run_.settings.verbose) run_.display.note(fmt::format("{}: {}", name, fmt::join(command, " ")));
   const auto started = run_.environment.hosts.start(name, command);
-  if (!started) return tl::unexpected(fmt::format("{} did not start: {}", name, started.error()));
+  if (!started) return std::unexpected(fmt::format("{} did not start: {}", name, started.error()));
   return {};
 }
 
@@ -107,12 +107,12 @@ Startup::Status Startup::await_ready() {
     }
   }
   const std::vector<std::string> silent = ping_until_ready();
-  if (!failure_.empty()) return tl::unexpected(failure_);
+  if (!failure_.empty()) return std::unexpected(failure_);
   if (run_.ended() || silent.empty()) return {};
   run_.silent = silent;
-  return tl::unexpected(fmt::format("{} did not become ready within {}; {}: {}", fmt::join(silent, ", "),
-                                    to_flag(run_.system.traits().starts_within), silent.front(),
-                                    run_.replicas.why_silent(silent.front())));
+  return std::unexpected(fmt::format("{} did not become ready within {}; {}: {}", fmt::join(silent, ", "),
+                                     to_flag(run_.system.traits().starts_within), silent.front(),
+                                     run_.replicas.why_silent(silent.front())));
 }
 
 // Returns the nodes that did not get ready in time.
@@ -143,10 +143,10 @@ Startup::Status Startup::repeat_until_success(const std::vector<std::string>& ar
     if (run_.killed_at_start && !std::exchange(has_crashed, true)) command.start_over();
     return result || run_.ended();
   });
-  if (!failure_.empty()) return tl::unexpected(failure_);
+  if (!failure_.empty()) return std::unexpected(failure_);
   if (run_.ended() || *result) return {};
   command_failed_ = true;
-  return tl::unexpected(
+  return std::unexpected(
       fmt::format("the command that {} did not succeed within {}: {}", purpose, to_flag(limit), result->error()));
 }
 

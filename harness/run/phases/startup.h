@@ -1,8 +1,8 @@
 // The first phase: starts the nodes, joins them into a cluster, and waits until they are ready.
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/run/context.h"
@@ -11,7 +11,7 @@ namespace harness {
 
 class Startup {
  public:
-  using Status = tl::expected<void, std::string>;
+  using Status = std::expected<void, std::string>;
 
   explicit Startup(RunContext& run) : run_(run) {}
 

@@ -25,8 +25,8 @@ class DataCopy {
                           : S_ISDIR(status.st_mode)           ? add_folder(from, to, name, status)
                           : S_ISREG(status.st_mode)           ? add_file(from, to, status)
                           : S_ISLNK(status.st_mode)
-                              ? tl::unexpected("it is a link to " + read_symlink(from, error).string())
-                              : tl::unexpected(std::string("it is a socket, a pipe or a device"));
+                              ? std::unexpected("it is a link to " + read_symlink(from, error).string())
+                              : std::unexpected(std::string("it is a socket, a pipe or a device"));
     if (!copied) left_out.push_back(on_one_line(fmt::format("{}: {}", name.string(), copied.error())));
   }
 
@@ -41,13 +41,13 @@ class DataCopy {
     for (std::filesystem::directory_iterator entry(from, error), end; entry != end; entry.increment(error))
       entries.insert(entry->path().filename());
     for (const std::filesystem::path& entry : entries) add(from / entry, to / entry, name / entry);
-    return error ? tl::unexpected("cannot read it: " + error.message()) : Status();
+    return error ? std::unexpected("cannot read it: " + error.message()) : Status();
   }
 
   Status add_file(const std::filesystem::path& from, const std::filesystem::path& to, const struct stat& status) {
     constexpr int64_t kBlock = 512;
     const int64_t bytes = std::min<int64_t>(status.st_size, status.st_blocks * kBlock);
-    if (bytes > room_) return tl::unexpected(fmt::format("the copy of a node may have {} MB", kMaxCopiedMegabytes));
+    if (bytes > room_) return std::unexpected(fmt::format("the copy of a node may have {} MB", kMaxCopiedMegabytes));
     room_ -= bytes;
     const Fd in = open_to_read(from.c_str());
     if (!in) return errno_error("cannot read it");

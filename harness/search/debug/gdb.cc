@@ -49,7 +49,7 @@ std::vector<std::string> gdb_arguments(const vtime::Released& released, std::vec
 
 // Without root, gdb can read the files of a node only from the user namespace that owns the node's mounts. A copy of
 // the harness enters that; unlike a program, a copy also stays in the foreground of the terminal.
-tl::expected<Command, std::string> start_gdb(pid_t process, std::vector<std::string> arguments, bool is_interactive) {
+std::expected<Command, std::string> start_gdb(pid_t process, std::vector<std::string> arguments, bool is_interactive) {
   const auto become_gdb = [&] {
     const Fd mounts = open_to_read(fmt::format("/proc/{}/ns/mnt", process).c_str());
     ::setns(Fd(::ioctl(mounts.get(), NS_GET_USERNS)).get(), CLONE_NEWUSER);  // it fails if we are there already
@@ -65,25 +65,25 @@ tl::expected<Command, std::string> start_gdb(pid_t process, std::vector<std::str
   return Command::start({.function = become_gdb, .errors_apart = true, .shares_streams = is_interactive});
 }
 
-tl::expected<std::string, std::string> stacks_by_gdb(const vtime::Released& released) {
-  if (const std::string why = why_no_gdb(); !why.empty()) return tl::unexpected(why);
+std::expected<std::string, std::string> stacks_by_gdb(const vtime::Released& released) {
+  if (const std::string why = why_no_gdb(); !why.empty()) return std::unexpected(why);
   const std::string mark = "@stacks@";  // what gdb prints while it attaches is left out
   std::vector<std::string> commands = {"echo " + mark, "backtrace 100"};
   if (released.threads > 1)
     commands.insert(commands.end(), {"echo \\nAll threads:\\n", "thread apply all -ascending -c backtrace 30"});
   auto gdb = start_gdb(released.processes.front().id, gdb_arguments(released, {"-nx", "-batch"}, commands), false);
-  if (!gdb) return tl::unexpected(gdb.error());
+  if (!gdb) return std::unexpected(gdb.error());
   const auto deadline = std::chrono::steady_clock::now() + kMaxTimeForStacks;
   while (!gdb->ends_within(kLookAtGdb)) {
-    if (Signals::interrupted()) return tl::unexpected(std::string("gdb was interrupted"));
+    if (Signals::interrupted()) return std::unexpected(std::string("gdb was interrupted"));
     if (std::chrono::steady_clock::now() > deadline)
-      return tl::unexpected(fmt::format("gdb did not finish within {} s", kMaxTimeForStacks.count()));
+      return std::unexpected(fmt::format("gdb did not finish within {} s", kMaxTimeForStacks.count()));
   }
   const Finished end = gdb->wait();
   const size_t begin = end.output.find(mark);
   std::string stacks = begin == std::string::npos ? "" : end.output.substr(begin + mark.size());
   if (stacks.starts_with('#')) return stacks;
-  return tl::unexpected("gdb has failed: " + singly_spaced(end.errors));
+  return std::unexpected("gdb has failed: " + singly_spaced(end.errors));
 }
 
 std::string innermost_frame(const vtime::CodePlace& place) {
@@ -115,14 +115,14 @@ Status open_gdb(const vtime::Released& released) {
   while (gdb && !gdb->ends_within(kLookAtGdb) && !Signals::interrupted()) {
   }
   std::signal(SIGINT, before);
-  if (!gdb) return tl::unexpected(gdb.error());
+  if (!gdb) return std::unexpected(gdb.error());
   if (const auto id = gdb->started(); id && !gdb->has_ended()) {
     ::kill(*id, SIGTERM);  // so that it restores the terminal
     gdb->ends_within(Subprocess::kSignalLimit);
     return {};
   }
   const int code = gdb->wait().exit_code;
-  return code == 0 ? Status() : tl::unexpected(fmt::format("gdb ended with exit code {}", code));
+  return code == 0 ? Status() : std::unexpected(fmt::format("gdb ended with exit code {}", code));
 }
 
 }  // namespace harness

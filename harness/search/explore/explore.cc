@@ -65,25 +65,25 @@ Explored explore(const ExploreSettings& settings) {
   return explored;
 }
 
-tl::expected<TinyFault, std::string> parse_fault(const std::string& name) {
+std::expected<TinyFault, std::string> parse_fault(const std::string& name) {
   for (size_t i = 0; i < std::size(kFaults); ++i) {
     if (name == kFaults[i]) return static_cast<TinyFault>(i);
   }
-  return tl::unexpected(fmt::format("unknown fault \"{}\": choose from {}", name, fmt::join(kFaults, ", ")));
+  return std::unexpected(fmt::format("unknown fault \"{}\": choose from {}", name, fmt::join(kFaults, ", ")));
 }
 
-tl::expected<void, std::string> validate(const ExploreSettings& settings) {
+std::expected<void, std::string> validate(const ExploreSettings& settings) {
   const TinyWorkload workload = settings.workload;
   for (const TinyStep& step : settings.script) {
     if (step.kind != TinyStep::Kind::kRetry || workload == TinyWorkload::kCounter || workload == TinyWorkload::kCart)
       continue;
-    return tl::unexpected(fmt::format("writes in the {} workload have no operation id, so the script cannot retry them",
-                                      to_string(workload)));
+    return std::unexpected(fmt::format(
+        "writes in the {} workload have no operation id, so the script cannot retry them", to_string(workload)));
   }
   return {};
 }
 
-tl::expected<std::vector<TinyStep>, std::string> parse_script(const std::string& text, int nodes) {
+std::expected<std::vector<TinyStep>, std::string> parse_script(const std::string& text, int nodes) {
   constexpr size_t kMostOperations = 4;
   std::vector<TinyStep> script;
   for (size_t i = 0; i < text.size(); ++i) {
@@ -94,17 +94,17 @@ tl::expected<std::vector<TinyStep>, std::string> parse_script(const std::string&
     } else if (text[i] == 'r') {
       step.kind = TinyStep::Kind::kRead;
     } else if (text[i] != 'w') {
-      return tl::unexpected(fmt::format("\"{}\": use w for a write, = to retry it, and r for a read", text));
+      return std::unexpected(fmt::format("\"{}\": use w for a write, = to retry it, and r for a read", text));
     }
     step.node = static_cast<int>(script.size()) % nodes;
     if (i + 1 < text.size() && text[i + 1] >= '0' && text[i + 1] <= '9') step.node = text[++i] - '1';
     if (step.node < 0 || step.node >= nodes) {
-      return tl::unexpected(fmt::format("\"{}\": node numbers must be from 1 to {}", text, nodes));
+      return std::unexpected(fmt::format("\"{}\": node numbers must be from 1 to {}", text, nodes));
     }
     script.push_back(step);
   }
   if (script.empty() || script.size() > kMostOperations) {
-    return tl::unexpected(fmt::format("\"{}\": give one to four operations", text));
+    return std::unexpected(fmt::format("\"{}\": give one to four operations", text));
   }
   return script;
 }

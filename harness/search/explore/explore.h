@@ -10,9 +10,9 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/named_enum.h"
@@ -35,7 +35,7 @@ struct TinyStep {
 };
 // Parses a script such as "w1 =2 r1": write at n1, retry that write at n2, read at n1. Steps without a number go to the
 // nodes in turn.
-tl::expected<std::vector<TinyStep>, std::string> parse_script(const std::string& text, int nodes);
+std::expected<std::vector<TinyStep>, std::string> parse_script(const std::string& text, int nodes);
 std::string to_text(const std::vector<TinyStep>& script);
 
 enum class TinyFault {
@@ -44,7 +44,7 @@ enum class TinyFault {
   kLoseDisk,  // a node crashes, and starts again with an empty disk
   kClock,     // a node's clock jumps back by an hour
 };
-tl::expected<TinyFault, std::string> parse_fault(const std::string& name);
+std::expected<TinyFault, std::string> parse_fault(const std::string& name);
 
 struct ExploreSettings {
   TinyWorkload workload = TinyWorkload::kCounter;
@@ -66,7 +66,7 @@ struct Explored {
 };
 
 // Checks that the workload supports the operations of the script.
-tl::expected<void, std::string> validate(const ExploreSettings& settings);
+std::expected<void, std::string> validate(const ExploreSettings& settings);
 
 // After ctrl-C or the deadline, it returns what was explored until then.
 Explored explore(const ExploreSettings& settings);

@@ -112,7 +112,7 @@ class BuiltInStrategy : public SearchStrategy {
  public:
   using SearchStrategy::SearchStrategy;
 
-  tl::expected<RunSettings, std::string> sample(const SwarmFrame& frame, TypedFlags typed) const override {
+  std::expected<RunSettings, std::string> sample(const SwarmFrame& frame, TypedFlags typed) const override {
     auto s = fixed_by(frame, typed);
     if (!s) return s;
     provide_storage(*s);

@@ -307,14 +307,14 @@ Smallest smallest_in(const checkers::Value& report) {
 
 // The first run with this finding. Shrinking must not end at another bug with the same anomaly, so the run has only the
 // faults that this one needs.
-tl::expected<NamedFinding, std::string> first_run_of(const FoundClass& found, const CampaignSettings& settings,
-                                                     const SearchStrategy& strategy) {
+std::expected<NamedFinding, std::string> first_run_of(const FoundClass& found, const CampaignSettings& settings,
+                                                      const SearchStrategy& strategy) {
   auto run = parse_origin(found.from).and_then([&](const SeedOrigin& origin) {
     return settings_of_seed(settings.frame, strategy, found.first_seed, origin);
   });
-  if (!run) return tl::unexpected(run.error());
+  if (!run) return std::unexpected(run.error());
   if (!found.needed_faults) return with_needed_faults(*run, found.failure, strategy.system());
-  return nemesis::parse_schedule(*found.needed_faults).map([&](const nemesis::Schedule& needed) {
+  return nemesis::parse_schedule(*found.needed_faults).transform([&](const nemesis::Schedule& needed) {
     run->given_faults = needed.faults;
     return NamedFinding{found.failure, *run};
   });
@@ -453,23 +453,24 @@ void shrink_found(CampaignState& state, const CampaignSettings& settings, const 
   state.interrupted = state.interrupted || Signals::interrupted();
 }
 
-tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, const SearchStrategy& strategy,
-                                                   const FailureClass& failure, Millis most_time,
-                                                   const std::filesystem::path& directory,
-                                                   const std::function<void(const Smallest&)>& progress) {
+std::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, const SearchStrategy& strategy,
+                                                    const FailureClass& failure, Millis most_time,
+                                                    const std::filesystem::path& directory,
+                                                    const std::function<void(const Smallest&)>& progress) {
   const System& system = strategy.system();
   auto first = play(failing, system);
-  if (!first) return tl::unexpected(first.error().message);
+  if (!first) return std::unexpected(first.error().message);
   if (std::ranges::count(first->failures, failure.symptom()) == 0 && !first->said.empty()) {
     const std::string difference =
         first_difference(failing, system, first->said, after_real_time(std::chrono::hours(1)));
     if (!difference.empty())
-      return tl::unexpected("the program behaves differently when a run is repeated: " + difference);
+      return std::unexpected("the program behaves differently when a run is repeated: " + difference);
   }
   if (first->failures.empty())
-    return tl::unexpected(std::string("the run does not fail, so there is nothing to shrink"));
+    return std::unexpected(std::string("the run does not fail, so there is nothing to shrink"));
   const auto fails = [&](const Played& played) { return std::ranges::count(played.failures, failure.symptom()) > 0; };
-  if (!fails(*first)) return tl::unexpected(fmt::format("the run does not reproduce the failure {}", to_text(failure)));
+  if (!fails(*first))
+    return std::unexpected(fmt::format("the run does not reproduce the failure {}", to_text(failure)));
 
   const checkers::Witness witness = first_witness(failure, first->judgement);
   const nemesis::Schedule original = executed_schedule(failing, first->history, first->faults);
@@ -500,18 +501,18 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
     return played && fails(*played) && (!keeps_effects || has_effects_of(failure, candidate, *played));
   };
   const std::string no_replay = "the failure did not recur when the run's schedule was replayed";
-  if (!options.runs_are_slow && !still_fails(settings)) return tl::unexpected(no_replay);
+  if (!options.runs_are_slow && !still_fails(settings)) return std::unexpected(no_replay);
   const auto with_short_header = [&system](const Shrunk& shrunk) {
     Smallest smallest{shrunk, *shrunk.settings.schedule};
     smallest.schedule.header = header_of(telling_flags(shrunk.settings, system));
     return smallest;
   };
   const auto keep = [&directory](const nemesis::Schedule& schedule) {
-    return directory.empty() ? tl::expected<void, std::string>() : keep_schedule(schedule, directory);
+    return directory.empty() ? std::expected<void, std::string>() : keep_schedule(schedule, directory);
   };
   auto kept = keep(original);
   if (kept && !directory.empty()) kept = write_file(directory / "original.txt", nemesis::to_text(original));
-  if (!kept) return tl::unexpected(kept.error());
+  if (!kept) return std::unexpected(kept.error());
   const Shrunk shrunk = shrink(settings, still_fails, options, [&](const Shrunk& so_far) {
     const Smallest smallest = with_short_header(so_far);
     if (progress) progress(smallest);
@@ -521,7 +522,7 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   ShrinkResult result{with_short_header(shrunk), ""};
   const Signals::LastWork last_work;  // an interrupted shrink also leaves a complete run
   const auto small = play_and_keep(shrunk.settings, system, failure, directory, !shrunk.unfinished);
-  if (small && options.runs_are_slow && !fails(*small)) return tl::unexpected(no_replay);
+  if (small && options.runs_are_slow && !fails(*small)) return std::unexpected(no_replay);
   if (small) {
     result.explanation = first_witness(failure, small->judgement).proof.str("\n");
     if (!directory.empty()) kept = replace_file(directory / "schedule.txt", nemesis::to_text(result.smallest.schedule));
@@ -529,9 +530,9 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
     result.smallest.interrupted = result.smallest.unfinished = true;
     kept = keep(result.smallest.schedule);
   } else {
-    return tl::unexpected(small.error());
+    return std::unexpected(small.error());
   }
-  if (!kept) return tl::unexpected(kept.error());
+  if (!kept) return std::unexpected(kept.error());
   return result;
 }
 

@@ -4,12 +4,12 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <map>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/processor_time.h"
@@ -97,7 +97,7 @@ struct CampaignSettings {
   std::chrono::milliseconds shrink_time{30'000};  // the time for shrinking each class of failure; 0: no shrinking
   // An optional callback that saves the state. It is called every few seconds and when the search ends, before
   // shrinking. An error ends the search.
-  std::function<tl::expected<void, std::string>(const CampaignState&)> save;
+  std::function<std::expected<void, std::string>(const CampaignState&)> save;
 };
 
 // Called several times a second. `shrinking` is the class that is being shrunk, or null during the search.
@@ -124,9 +124,9 @@ struct ShrinkResult {
 // Shrinks a failing run while preserving the failure class `failure`. Writes the files of the shrunk run to
 // `directory`, unless that is empty. Until then, and after ctrl-C, it holds the smallest schedule so far, which is also
 // given to `progress`. The error says why the run cannot be shrunk.
-tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, const SearchStrategy& strategy,
-                                                   const FailureClass& failure, Millis most_time,
-                                                   const std::filesystem::path& directory,
-                                                   const std::function<void(const Smallest&)>& progress);
+std::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, const SearchStrategy& strategy,
+                                                    const FailureClass& failure, Millis most_time,
+                                                    const std::filesystem::path& directory,
+                                                    const std::function<void(const Smallest&)>& progress);
 
 }  // namespace harness

@@ -34,7 +34,7 @@ Story story_of_failure(const FailureClass& failure, const Played& played, const 
                                   first_witness(failure, judgement));
 }
 
-tl::expected<void, std::string> write_story(const std::filesystem::path& path, const Story& story) {
+std::expected<void, std::string> write_story(const std::filesystem::path& path, const Story& story) {
   if (std::FILE* file = std::fopen(path.c_str(), "we")) {
     Terminal plain(file, false, false);
     print_story(plain, story);
@@ -90,16 +90,16 @@ checkers::Witness first_witness(const FailureClass& failure, const checkers::Jud
   return {};
 }
 
-tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, const System& system,
-                                                const FailureClass& failure, const std::filesystem::path& directory,
-                                                bool is_shrunk) {
+std::expected<Played, std::string> play_and_keep(const RunSettings& settings, const System& system,
+                                                 const FailureClass& failure, const std::filesystem::path& directory,
+                                                 bool is_shrunk) {
   std::error_code error;
   if (!directory.empty()) std::filesystem::create_directories(directory, error);
-  if (error) return tl::unexpected(fmt::format("cannot create {}: {}", directory.string(), error.message()));
+  if (error) return std::unexpected(fmt::format("cannot create {}: {}", directory.string(), error.message()));
   std::vector<NodeMoment> moments;
   servers::Inspector recorder = recorder_of_moments(system.traits(), moments);
   auto played = play(settings, system, {.directory = directory, .inspector = directory.empty() ? nullptr : &recorder});
-  if (!played) return tl::unexpected(played.error().message);
+  if (!played) return std::unexpected(played.error().message);
   if (directory.empty()) return std::move(*played);
   checkers::Judgement& judgement = played->judgement;
   ReportFacts facts = report_facts(settings, system, played->faults, judgement);
@@ -130,15 +130,15 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
   if (kept)
     kept =
         keep_post_mortem({moments, played->history, played->clock_zero}, witness, system.traits(), replay, directory);
-  if (!kept) return tl::unexpected(kept.error());
+  if (!kept) return std::unexpected(kept.error());
   return std::move(*played);
 }
 
-tl::expected<void, std::string> keep_schedule(const nemesis::Schedule& schedule,
-                                              const std::filesystem::path& directory) {
+std::expected<void, std::string> keep_schedule(const nemesis::Schedule& schedule,
+                                               const std::filesystem::path& directory) {
   std::error_code error;
   std::filesystem::create_directories(directory, error);
-  if (error) return tl::unexpected(fmt::format("cannot create {}: {}", directory.string(), error.message()));
+  if (error) return std::unexpected(fmt::format("cannot create {}: {}", directory.string(), error.message()));
   for (const char* name : {"history.jsonl", "history.edn", "test.edn", "results.json", "report.html", "explanation.txt",
                            "story.txt", "messages.jsonl", "messages.svg", "nodes/timeline.txt"})
     std::filesystem::remove(directory / name, error);
@@ -146,12 +146,12 @@ tl::expected<void, std::string> keep_schedule(const nemesis::Schedule& schedule,
   return replace_file(directory / "schedule.txt", nemesis::to_text(schedule));
 }
 
-tl::expected<void, std::string> replace_file(const std::filesystem::path& path, const std::string& text) {
+std::expected<void, std::string> replace_file(const std::filesystem::path& path, const std::string& text) {
   const std::filesystem::path draft = path.string() + ".new";
   if (auto written = write_file(draft, text); !written) return written;
   std::error_code error;
   std::filesystem::rename(draft, path, error);
-  if (error) return tl::unexpected(fmt::format("cannot write {}: {}", path.string(), error.message()));
+  if (error) return std::unexpected(fmt::format("cannot write {}: {}", path.string(), error.message()));
   return {};
 }
 

@@ -1,9 +1,9 @@
 // The folder of a failure that a search has found.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "harness/search/fuzz/play.h"
 
@@ -14,16 +14,16 @@ checkers::Witness first_witness(const FailureClass& failure, const checkers::Jud
 
 // Runs `settings`, and leaves in `directory` the files of a run, explanation.txt and story.txt.
 // Writes nothing if `directory` is empty.
-tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, const System& system,
-                                                const FailureClass& failure, const std::filesystem::path& directory,
-                                                bool is_shrunk = false);
+std::expected<Played, std::string> play_and_keep(const RunSettings& settings, const System& system,
+                                                 const FailureClass& failure, const std::filesystem::path& directory,
+                                                 bool is_shrunk = false);
 
 // Leaves in `directory` the smallest schedule so far, and removes the files of a run, which would not fit it.
-tl::expected<void, std::string> keep_schedule(const nemesis::Schedule& schedule,
-                                              const std::filesystem::path& directory);
+std::expected<void, std::string> keep_schedule(const nemesis::Schedule& schedule,
+                                               const std::filesystem::path& directory);
 
 // Replaces the file in one step, so that a process that is killed leaves a complete file.
-tl::expected<void, std::string> replace_file(const std::filesystem::path& path, const std::string& text);
+std::expected<void, std::string> replace_file(const std::filesystem::path& path, const std::string& text);
 
 // The command that shrinks further what a simulated shrinking has left in `directory`.
 std::string command_to_shrink_further(const std::filesystem::path& directory);

@@ -24,16 +24,16 @@ bool fits_line(const std::string& line, const std::string& name) {
 
 }  // namespace
 
-tl::expected<std::vector<std::string>, std::string> read_known_names(const std::filesystem::path& file,
-                                                                     bool (*is_subject)(const std::string&),
-                                                                     std::string_view example,
-                                                                     bool (*is_name)(const std::string&)) {
+std::expected<std::vector<std::string>, std::string> read_known_names(const std::filesystem::path& file,
+                                                                      bool (*is_subject)(const std::string&),
+                                                                      std::string_view example,
+                                                                      bool (*is_name)(const std::string&)) {
   std::vector<std::string> names;
   if (file.empty()) return names;
   const auto bytes = read_file(file);
-  if (!bytes) return tl::unexpected("--known: " + bytes.error());
+  if (!bytes) return std::unexpected("--known: " + bytes.error());
   const auto utf8 = checkers::as_utf8(*bytes);
-  if (!utf8) return tl::unexpected("--known: " + utf8.error());
+  if (!utf8) return std::unexpected("--known: " + utf8.error());
   std::istringstream text(*utf8);
   int number = 0;
   for (std::string line; std::getline(text, line);) {
@@ -43,7 +43,7 @@ tl::expected<std::vector<std::string>, std::string> read_known_names(const std::
     const std::string subject = line.substr(0, line.find(": "));
     const bool has_subject = subject != line && (subject.find('*') != std::string::npos || is_subject(subject));
     if (!has_subject && !(is_name != nullptr && is_name(line))) {
-      return tl::unexpected(fmt::format(
+      return std::unexpected(fmt::format(
           R"(--known: {}: line {}: expected the name of a finding as a search prints it, such as "{}", but got "{}")",
           file.string(), number, example, on_one_line(checkers::excerpt(line))));
     }
@@ -52,16 +52,15 @@ tl::expected<std::vector<std::string>, std::string> read_known_names(const std::
   return names;
 }
 
-tl::expected<KnownFindings, std::string> KnownFindings::read(const std::filesystem::path& file) {
+std::expected<KnownFindings, std::string> KnownFindings::read(const std::filesystem::path& file) {
   const auto is_checker = [](const std::string& word) {
     return std::ranges::count(checkers::all_checkers(), word, &checkers::CheckerInfo::name) > 0;
   };
   const auto is_name = [](const std::string& line) {
     return begins_with_symptom(line) || (line.starts_with('*') && parse_name(line));
   };
-  return read_known_names(file, is_checker, "set: lost addition", is_name).map([](std::vector<std::string> names) {
-    return KnownFindings{std::move(names)};
-  });
+  return read_known_names(file, is_checker, "set: lost addition", is_name)
+      .transform([](std::vector<std::string> names) { return KnownFindings{std::move(names)}; });
 }
 
 std::vector<std::string> spellings_of(const FailureClass& failure) {

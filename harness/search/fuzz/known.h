@@ -1,10 +1,10 @@
 // The findings that a user has listed as known (docs/guides/nightly.md).
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/search/fuzz/play.h"
@@ -13,10 +13,10 @@ namespace harness {
 
 // Reads the file of --known; "" lists none. Each name is "SUBJECT: TEXT", where the subject is a checker or, for `fuzz
 // reconcile`, a data type. `is_name` accepts other lines. `example` is a name, for the error.
-tl::expected<std::vector<std::string>, std::string> read_known_names(const std::filesystem::path& file,
-                                                                     bool (*is_subject)(const std::string&),
-                                                                     std::string_view example,
-                                                                     bool (*is_name)(const std::string&) = nullptr);
+std::expected<std::vector<std::string>, std::string> read_known_names(const std::filesystem::path& file,
+                                                                      bool (*is_subject)(const std::string&),
+                                                                      std::string_view example,
+                                                                      bool (*is_name)(const std::string&) = nullptr);
 
 // The texts that a line may fit: the name, and the name without what it needs.
 std::vector<std::string> spellings_of(const FailureClass& failure);
@@ -24,7 +24,7 @@ std::vector<std::string> spellings_of(const FailureClass& failure);
 struct KnownFindings {
   std::vector<std::string> lines;  // names as to_text() writes them, in which * stands for any text
 
-  static tl::expected<KnownFindings, std::string> read(const std::filesystem::path& file);
+  static std::expected<KnownFindings, std::string> read(const std::filesystem::path& file);
   static bool matches(const std::string& line, const FailureClass& failure);
   bool has(const FailureClass& failure) const;
   bool lists(const std::string& name) const;

@@ -124,12 +124,12 @@ class MaelstromStrategy : public SearchStrategy {
  public:
   using SearchStrategy::SearchStrategy;
 
-  tl::expected<RunSettings, std::string> sample(const SwarmFrame& frame, TypedFlags typed) const override {
+  std::expected<RunSettings, std::string> sample(const SwarmFrame& frame, TypedFlags typed) const override {
     if (has_carts(frame)) typed["workload"] = frame.workload;
     auto s = fixed_by(frame, typed);
     if (!s) return s;
     if (frame.workload.empty()) {
-      return tl::unexpected(
+      return std::unexpected(
           std::string("--bin needs --workload NAME: the workload that the program implements, for example broadcast"));
     }
     if (frame.mode && !has_carts(frame)) return mode_has_no_effect(frame);

@@ -18,7 +18,7 @@ namespace fs = std::filesystem;
 
 // Adds every search.json in and below `folder` to `files`. Links to folders are not followed, so they yield no
 // duplicates. `store/latest` itself stands for the latest search.
-tl::expected<void, std::string> find_search_files(const fs::path& folder, std::set<fs::path>& files) {
+std::expected<void, std::string> find_search_files(const fs::path& folder, std::set<fs::path>& files) {
   try {
     const fs::path latest_search = (folder / "").parent_path().concat("-fuzz");
     const bool means_it = latest_search.filename() == "latest-fuzz" && fs::exists(latest_search);
@@ -28,7 +28,7 @@ tl::expected<void, std::string> find_search_files(const fs::path& folder, std::s
     }
   } catch (const fs::filesystem_error& error) {
     const fs::path& where = error.path1().empty() ? folder : error.path1();
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("cannot read the folder {}: {}", defused(where.string()), error.code().message()));
   }
   return {};
@@ -36,10 +36,10 @@ tl::expected<void, std::string> find_search_files(const fs::path& folder, std::s
 
 std::string name_of_search(const SearchFile& search) { return defused(shown(search.path)); }
 
-tl::expected<void, std::string> check_same_runs(const SearchFile& a, const SearchFile& b) {
+std::expected<void, std::string> check_same_runs(const SearchFile& a, const SearchFile& b) {
   const auto refuse = [&](const char* what, const std::string& of_a, const std::string& of_b) {
-    return tl::unexpected(fmt::format("searches with different {} cannot be merged: {} has {}, but {} has {}", what,
-                                      name_of_search(a), of_a, name_of_search(b), of_b));
+    return std::unexpected(fmt::format("searches with different {} cannot be merged: {} has {}, but {} has {}", what,
+                                       name_of_search(a), of_a, name_of_search(b), of_b));
   };
   const auto flags = [](const SearchFile& search) {
     return search.task.arguments.empty() ? "none" : defused(command_of(search.task.arguments));
@@ -100,31 +100,31 @@ SeedSet seeds_from(uint64_t first, int64_t count) {
   return seeds;
 }
 
-tl::expected<std::vector<SearchFile>, std::string> read_searches(const std::vector<fs::path>& folders) {
+std::expected<std::vector<SearchFile>, std::string> read_searches(const std::vector<fs::path>& folders) {
   std::set<fs::path> files;
   for (const fs::path& folder : folders) {
-    if (auto found = find_search_files(folder, files); !found) return tl::unexpected(found.error());
+    if (auto found = find_search_files(folder, files); !found) return std::unexpected(found.error());
   }
   if (files.empty()) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("no {} was found in or below {}: pass the --store folder of a harness fuzz search", kSearchFileName,
                     folders.size() == 1 ? defused(folders[0].string()) : "these folders"));
   }
   std::vector<SearchFile> searches;
   for (const fs::path& file : files) {
     auto search = read_search_file(file);
-    if (!search) return tl::unexpected(search.error());
+    if (!search) return std::unexpected(search.error());
     searches.push_back(std::move(*search));
   }
   return searches;
 }
 
-tl::expected<MergedSearches, std::string> merge_searches(const std::vector<SearchFile>& searches,
-                                                         const std::optional<SeedSet>& expected) {
+std::expected<MergedSearches, std::string> merge_searches(const std::vector<SearchFile>& searches,
+                                                          const std::optional<SeedSet>& expected) {
   MergedSearches merged;
   CampaignState& state = merged.state;
   for (const SearchFile& search : searches) {
-    if (auto same = check_same_runs(searches.front(), search); !same) return tl::unexpected(same.error());
+    if (auto same = check_same_runs(searches.front(), search); !same) return std::unexpected(same.error());
     const SeedSet seeds = seeds_from(search.task.first_seed, search.state.consecutive_seeds);
     const int64_t fresh = seeds.without(merged.searched).size();  // seeds that ran twice count once
     for (const auto counts :

@@ -1,10 +1,10 @@
 // Joins the results of searches that ran independently, each on its own range of seeds.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/search/fuzz/search_file.h"
@@ -12,7 +12,7 @@
 namespace harness {
 
 // Reads every search.json in and below `folders`, each file once. It is an error if none of the folders has one.
-tl::expected<std::vector<SearchFile>, std::string> read_searches(const std::vector<std::filesystem::path>& folders);
+std::expected<std::vector<SearchFile>, std::string> read_searches(const std::vector<std::filesystem::path>& folders);
 
 struct MergedSearches {
   // The state as if one search had run all the seeds. A seed that several searches ran counts once; times are summed.
@@ -29,8 +29,8 @@ struct MergedSearches {
 //
 // Returns an error if the searches used different arguments or harness versions, because a seed would then not mean the
 // same run in each.
-tl::expected<MergedSearches, std::string> merge_searches(const std::vector<SearchFile>& searches,
-                                                         const std::optional<SeedSet>& expected);
+std::expected<MergedSearches, std::string> merge_searches(const std::vector<SearchFile>& searches,
+                                                          const std::optional<SeedSet>& expected);
 
 // The `count` seeds from `first` on, or fewer if the range would reach 2^64.
 SeedSet seeds_from(uint64_t first, int64_t count);

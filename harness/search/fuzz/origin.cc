@@ -64,7 +64,7 @@ std::string to_text(const SeedOrigin& origin) {
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-tl::expected<SeedOrigin, std::string> parse_origin(const std::string& text) {
+std::expected<SeedOrigin, std::string> parse_origin(const std::string& text) {
   SeedOrigin origin;
   std::istringstream parts(text);
   for (std::string part; std::getline(parts, part, ';');) {
@@ -75,7 +75,7 @@ tl::expected<SeedOrigin, std::string> parse_origin(const std::string& text) {
     std::getline(words, line);
     const auto faults = nemesis::parse_schedule(line).value_or(nemesis::Schedule()).faults;
     if (faults.size() != 1 || faults.front().trigger || !kBranchFaults.contains(faults.front().action)) {
-      return tl::unexpected(fmt::format(
+      return std::unexpected(fmt::format(
           R"(expected a seed and a line with kill, cut-power, pause or partition, as in "12 @3.250s kill n1", but got "{}")",
           part));
     }
@@ -89,20 +89,20 @@ bool can_be_continued(const RunSettings& settings) {
                              [&](const std::string& name) { return mixes_with_others(name, settings); });
 }
 
-tl::expected<RunSettings, std::string> settings_of_seed(const SwarmFrame& frame, const SearchStrategy& strategy,
-                                                        uint64_t seed, const SeedOrigin& origin) {
+std::expected<RunSettings, std::string> settings_of_seed(const SwarmFrame& frame, const SearchStrategy& strategy,
+                                                         uint64_t seed, const SeedOrigin& origin) {
   if (origin.empty()) return draw_swarm(frame, strategy, seed);
-  if (!strategy.learns()) return tl::unexpected(std::string("only the seeds of a target file can be continued"));
+  if (!strategy.learns()) return std::unexpected(std::string("only the seeds of a target file can be continued"));
   const auto& [earlier, fault] = origin.back();
   auto parent = settings_of_seed(frame, strategy, earlier, {origin.begin(), origin.end() - 1});
   if (!parent) return parent;
   if (!can_be_continued(*parent) || fault.at < calm_start_of(*parent).fault_delay ||
       fault.at >= main_phase_length(*parent))
-    return tl::unexpected(fmt::format("seed {} cannot be continued with \"{}\"", earlier, nemesis::to_line(fault)));
+    return std::unexpected(fmt::format("seed {} cannot be continued with \"{}\"", earlier, nemesis::to_line(fault)));
   RunSettings s = with_fault(std::move(*parent), fault, frame);
   RunSettings listed = s;
   listed.schedule = {"", *s.given_faults, {}};
-  return validate(listed, strategy.system()).map([&s] { return s; });
+  return validate(listed, strategy.system()).transform([&s] { return s; });
 }
 
 }  // namespace harness

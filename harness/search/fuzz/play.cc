@@ -97,10 +97,10 @@ std::string to_folder(const FailureClass& failure) {
   return name;
 }
 
-tl::expected<Played, RunError> play(const RunSettings& settings, const System& system, const PlayOptions& options) {
+std::expected<Played, RunError> play(const RunSettings& settings, const System& system, const PlayOptions& options) {
   [[maybe_unused]] static const bool kKept = keep_memory();
   auto schedule = schedule_of(settings);
-  if (!schedule) return tl::unexpected(RunError{kBadArguments, schedule.error()});
+  if (!schedule) return std::unexpected(RunError{kBadArguments, schedule.error()});
   Played played;
   const std::vector<maelstrom::Said>* said = nullptr;  // stays null if the nodes are the built-in store
   const auto enough = [&] { return said != nullptr && options.enough && options.enough(*said); };
@@ -116,7 +116,7 @@ tl::expected<Played, RunError> play(const RunSettings& settings, const System& s
     setup.nodes = options.directory / "nodes";
   }
   const auto made = Session::create(settings, system, std::move(setup));
-  if (!made) return tl::unexpected(made.error());
+  if (!made) return std::unexpected(made.error());
   Session& session = **made;
   running = &session;
   if (options.inspector != nullptr) session.testbed().inspect(*options.inspector);
@@ -127,7 +127,7 @@ tl::expected<Played, RunError> play(const RunSettings& settings, const System& s
     output.emplace(session, *programs, options.directory, [](const std::string&) {});
 
   const auto failed = [&](std::string why) {
-    return tl::unexpected(RunError{kHarnessFailed, std::move(why), !session.testbed().refusal().empty()});
+    return std::unexpected(RunError{kHarnessFailed, std::move(why), !session.testbed().refusal().empty()});
   };
   observe_nodes(session, options);
   played.events_before_nodes = session.testbed().work().events;
@@ -141,7 +141,7 @@ tl::expected<Played, RunError> play(const RunSettings& settings, const System& s
       (!session.is_complete() && !session.phases().stopped_early() && !testbed.over_budget()))
     return failed("interrupted");
   auto history = session.finish();
-  if (!history) return tl::unexpected(history.error());
+  if (!history) return std::unexpected(history.error());
   if (output) output->finish();
 
   played.clock_zero = session.recorder().clock_zero().time_since_epoch();
@@ -164,11 +164,11 @@ tl::expected<Played, RunError> play(const RunSettings& settings, const System& s
   return played;
 }
 
-tl::expected<Played, RunError> judge_stored_run(const std::filesystem::path& directory) {
+std::expected<Played, RunError> judge_stored_run(const std::filesystem::path& directory) {
   const std::string path = directory / "history.jsonl";
   std::ifstream file(path);
   auto history = checkers::read_history(file);
-  if (!history) return tl::unexpected(RunError{kHarnessFailed, to_string(history.error(), path)});
+  if (!history) return std::unexpected(RunError{kHarnessFailed, to_string(history.error(), path)});
   Played played;
   played.history = std::move(*history);
   played.judgement = checkers::judge(played.history, {});

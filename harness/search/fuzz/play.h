@@ -4,12 +4,12 @@
 
 #include <compare>
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <map>
 #include <set>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/history.h"
@@ -92,9 +92,10 @@ struct PlayOptions {
 // Executes and checks one simulated run. `settings` must be valid settings for a simulation. A run that exceeds its
 // work budget counts as failed, and its history up to that point is checked. Returns an error if the harness failed,
 // the run was ended early, or a program cannot run on virtual time (RunError::needs_real_time).
-tl::expected<Played, RunError> play(const RunSettings& settings, const System& system, const PlayOptions& options = {});
+std::expected<Played, RunError> play(const RunSettings& settings, const System& system,
+                                     const PlayOptions& options = {});
 
 // Reads the history that a real run has stored, and checks it. Fills in `failures`, `judgement` and `history`.
-tl::expected<Played, RunError> judge_stored_run(const std::filesystem::path& directory);
+std::expected<Played, RunError> judge_stored_run(const std::filesystem::path& directory);
 
 }  // namespace harness

@@ -159,8 +159,8 @@ SearchFile search_in(const SearchJson& json, const std::filesystem::path& path) 
 
 }  // namespace
 
-tl::expected<void, std::string> write_search_file(const std::filesystem::path& path, const SearchTask& task,
-                                                  const CampaignState& state, const std::string& verdict) {
+std::expected<void, std::string> write_search_file(const std::filesystem::path& path, const SearchTask& task,
+                                                   const CampaignState& state, const std::string& verdict) {
   SearchJson guarantees = SearchJson::array();
   for (const auto& [guarantee, evidence] : state.evidence) {
     guarantees.push_back({{"workload", guarantee.workload},
@@ -207,13 +207,13 @@ std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_
   return command + fmt::format(" --seed {} --runs {}", seed, runs);
 }
 
-tl::expected<SearchFile, std::string> read_search_file(const std::filesystem::path& path) {
+std::expected<SearchFile, std::string> read_search_file(const std::filesystem::path& path) {
   std::ifstream in(path);
-  if (!in) return tl::unexpected(fmt::format("cannot read {}: {}", defused(path.string()), std::strerror(errno)));
+  if (!in) return std::unexpected(fmt::format("cannot read {}: {}", defused(path.string()), std::strerror(errno)));
   try {
     return search_in(SearchJson::parse(in, nullptr, false), path);
   } catch (const BadField& bad) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("{} is not the result of a search: {}", defused(path.string()), defused(bad.what())));
   }
 }

@@ -3,9 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/search/fuzz/campaign.h"
@@ -31,8 +31,8 @@ struct SearchFile {
 };
 
 // Replaces the file in one step, so that a search that is killed leaves a complete file.
-tl::expected<void, std::string> write_search_file(const std::filesystem::path& path, const SearchTask& task,
-                                                  const CampaignState& state, const std::string& verdict = "");
+std::expected<void, std::string> write_search_file(const std::filesystem::path& path, const SearchTask& task,
+                                                   const CampaignState& state, const std::string& verdict = "");
 
 // The command line that runs `runs` seeds, starting at `seed`. `arguments` is SearchTask::arguments, and `from` the
 // origin of that seed.
@@ -40,6 +40,6 @@ std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_
                               const std::string& from = "");
 
 // The error names the file and what is wrong with it.
-tl::expected<SearchFile, std::string> read_search_file(const std::filesystem::path& path);
+std::expected<SearchFile, std::string> read_search_file(const std::filesystem::path& path);
 
 }  // namespace harness

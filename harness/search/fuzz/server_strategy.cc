@@ -111,7 +111,7 @@ class ServerStrategy : public SearchStrategy {
  public:
   using SearchStrategy::SearchStrategy;
 
-  tl::expected<RunSettings, std::string> sample(const SwarmFrame& frame, TypedFlags typed) const override {
+  std::expected<RunSettings, std::string> sample(const SwarmFrame& frame, TypedFlags typed) const override {
     if (!frame.workload.empty()) typed["workload"] = frame.workload;  // each may have guarantees of its own
     if (frame.flags.contains("nodes")) typed["nodes"] = frame.flags.at("nodes");
     auto s = fixed_by(frame, typed);

@@ -34,8 +34,8 @@ ShrinkOptions SearchStrategy::shrink_options(const RunSettings& /*failing*/) con
   return {.usual = default_settings(system_)};
 }
 
-tl::expected<RunSettings, std::string> SearchStrategy::fixed_by(const SwarmFrame& frame,
-                                                                const TypedFlags& typed) const {
+std::expected<RunSettings, std::string> SearchStrategy::fixed_by(const SwarmFrame& frame,
+                                                                 const TypedFlags& typed) const {
   auto s = settings_of(typed, system_);
   if (!s) return s;
   if (!frame.workload.empty()) s->workload = frame.workload;
@@ -44,12 +44,12 @@ tl::expected<RunSettings, std::string> SearchStrategy::fixed_by(const SwarmFrame
   s->cluster.dynamo.bug = frame.bug;
   s->cluster.dynamo.plugin_file = frame.plugin_file;
   if (frame.time_limit) s->time_limit = *frame.time_limit;
-  if (auto read = read_flags(frame.flags, *s); !read) return tl::unexpected(read.error());
+  if (auto read = read_flags(frame.flags, *s); !read) return std::unexpected(read.error());
   return s;
 }
 
-tl::unexpected<std::string> SearchStrategy::mode_has_no_effect(const SwarmFrame& frame) {
-  return tl::unexpected(fmt::format("--mode {} has no effect on a program given with --bin", to_string(*frame.mode)));
+std::unexpected<std::string> SearchStrategy::mode_has_no_effect(const SwarmFrame& frame) {
+  return std::unexpected(fmt::format("--mode {} has no effect on a program given with --bin", to_string(*frame.mode)));
 }
 
 }  // namespace harness

@@ -4,10 +4,10 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <memory>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/search/fuzz/play.h"
@@ -31,7 +31,7 @@ class SearchStrategy {
 
   // Returns the store's usual run with all that `frame` fixes, for the caller to validate, or why the frame does not
   // fit this kind of store. `typed` holds the user's flags that settings_of() has to see.
-  virtual tl::expected<RunSettings, std::string> sample(const SwarmFrame& frame, TypedFlags typed) const = 0;
+  virtual std::expected<RunSettings, std::string> sample(const SwarmFrame& frame, TypedFlags typed) const = 0;
   // What the user should know about this machine, or "".
   virtual std::string warning() const { return ""; }
   // The value for SwarmFrame::pace.
@@ -81,8 +81,8 @@ class SearchStrategy {
 
  protected:
   // The parts of sample() that all kinds share.
-  tl::expected<RunSettings, std::string> fixed_by(const SwarmFrame& frame, const TypedFlags& typed) const;
-  static tl::unexpected<std::string> mode_has_no_effect(const SwarmFrame& frame);
+  std::expected<RunSettings, std::string> fixed_by(const SwarmFrame& frame, const TypedFlags& typed) const;
+  static std::unexpected<std::string> mode_has_no_effect(const SwarmFrame& frame);
 
   const System& system_;
 };

@@ -5,9 +5,9 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 namespace harness {
@@ -15,11 +15,12 @@ namespace harness {
 using Names = std::vector<std::string>;
 
 // Returns, for each key, the members that store it. The error says what the program under test did wrong.
-using Placement = std::function<tl::expected<std::vector<Names>, std::string>(const Names& members, const Names& keys)>;
+using Placement =
+    std::function<std::expected<std::vector<Names>, std::string>(const Names& members, const Names& keys)>;
 
 // A Placement that asks a program (docs/guides/fuzzing.md). The program runs until the last copy of the returned
 // Placement is destroyed.
-tl::expected<Placement, std::string> make_program_placement(
+std::expected<Placement, std::string> make_program_placement(
     const Names& argv, std::chrono::milliseconds timeout = std::chrono::seconds(10));
 
 // Like make_program_placement(), but each call starts a new process, so that the program cannot remember earlier calls.

@@ -14,29 +14,29 @@ constexpr size_t kKeysAtOnce = 100;  // keys per request; few enough to fit in a
 
 }  // namespace
 
-tl::expected<Placement, std::string> make_program_placement(const Names& argv, std::chrono::milliseconds timeout) {
+std::expected<Placement, std::string> make_program_placement(const Names& argv, std::chrono::milliseconds timeout) {
   const auto guarded = std::make_shared<GuardedPrograms>();
   auto started = guarded->start(argv, timeout, {});
-  if (!started) return tl::unexpected(started.error());
+  if (!started) return std::unexpected(started.error());
   const std::shared_ptr<LineProgram> program = std::move(*started);
-  return [guarded, program](const Names& members, const Names& keys) -> tl::expected<std::vector<Names>, std::string> {
+  return [guarded, program](const Names& members, const Names& keys) -> std::expected<std::vector<Names>, std::string> {
     std::vector<Names> all;
     for (size_t begin = 0; begin < keys.size(); begin += kKeysAtOnce) {
       const Names some(keys.begin() + static_cast<std::ptrdiff_t>(begin),
                        keys.begin() + static_cast<std::ptrdiff_t>(std::min(begin + kKeysAtOnce, keys.size())));
       const json request = {{"op", "homes"}, {"members", members}, {"keys", some}};
       const auto answer = ask_json(*program, request.dump());
-      if (!answer) return tl::unexpected(answer.error());
+      if (!answer) return std::unexpected(answer.error());
       try {
         const auto homes = answer->at("homes").get<std::vector<Names>>();
         if (homes.size() != some.size()) {
-          return tl::unexpected(
+          return std::unexpected(
               complaint(*program, *answer, request,
                         "homes of " + std::to_string(homes.size()) + " keys, not " + std::to_string(some.size())));
         }
         all.insert(all.end(), homes.begin(), homes.end());
       } catch (const json::exception& error) {
-        return tl::unexpected(complaint(*program, *answer, request, error.what()));
+        return std::unexpected(complaint(*program, *answer, request, error.what()));
       }
     }
     return all;

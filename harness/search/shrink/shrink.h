@@ -7,9 +7,9 @@
 
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "checkers/history.h"
 #include "harness/settings/settings.h"

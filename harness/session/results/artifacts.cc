@@ -96,9 +96,9 @@ nemesis::Schedule executed_schedule(const RunSettings& settings, const checkers:
   return schedule;
 }
 
-tl::expected<void, std::string> write_exports(const std::filesystem::path& directory, const RunSettings& settings,
-                                              const checkers::History& history,
-                                              const std::vector<nemesis::FaultEvent>& executed) {
+std::expected<void, std::string> write_exports(const std::filesystem::path& directory, const RunSettings& settings,
+                                               const checkers::History& history,
+                                               const std::vector<nemesis::FaultEvent>& executed) {
   auto written = write_file_in_parts(directory / "history.edn", [&](const WritePart& to) { write_edn(history, to); });
   if (written) written = write_file(directory / "test.edn", checkers::test_edn(history));
   if (written)

@@ -1,9 +1,9 @@
 // The files that a run leaves beside history.jsonl: history.edn, test.edn, schedule.txt, results.json.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/history.h"
@@ -18,9 +18,9 @@ nemesis::Schedule executed_schedule(const RunSettings& settings, const checkers:
                                     const std::vector<nemesis::FaultEvent>& executed);
 
 // Writes history.edn, test.edn and schedule.txt. An error names the file and the reason.
-tl::expected<void, std::string> write_exports(const std::filesystem::path& directory, const RunSettings& settings,
-                                              const checkers::History& history,
-                                              const std::vector<nemesis::FaultEvent>& executed);
+std::expected<void, std::string> write_exports(const std::filesystem::path& directory, const RunSettings& settings,
+                                               const checkers::History& history,
+                                               const std::vector<nemesis::FaultEvent>& executed);
 
 // Indented JSON, for people who open the file.
 std::string pretty_json(const checkers::Value& value);

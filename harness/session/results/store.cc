@@ -31,14 +31,14 @@ void point_link(const fs::path& store, const std::string& name, const fs::path& 
   if (ignored) fs::remove(fresh, ignored);
 }
 
-tl::expected<fs::path, std::string> create_linked_directory(const fs::path& store, const std::string& name,
-                                                            std::chrono::system_clock::time_point when,
-                                                            const std::vector<std::string>& links) {
+std::expected<fs::path, std::string> create_linked_directory(const fs::path& store, const std::string& name,
+                                                             std::chrono::system_clock::time_point when,
+                                                             const std::vector<std::string>& links) {
   std::error_code error;
   fs::path root = fs::absolute(store, error).lexically_normal();
-  if (error) return tl::unexpected(reason(store, error));
+  if (error) return std::unexpected(reason(store, error));
   fs::create_directories(root / name, error);
-  if (error) return tl::unexpected(reason(root / name, error));
+  if (error) return std::unexpected(reason(root / name, error));
   // Two runs may start in the same millisecond. If the folder's name is taken, try the next millisecond.
   for (int attempt = 0; attempt < 1000; ++attempt, when += std::chrono::milliseconds(1)) {
     fs::path relative = fs::path(name) / timestamp(when);
@@ -49,7 +49,7 @@ tl::expected<fs::path, std::string> create_linked_directory(const fs::path& stor
     if (error) break;
   }
   if (!error) error = std::make_error_code(std::errc::file_exists);
-  return tl::unexpected(reason(root / name / timestamp(when), error));
+  return std::unexpected(reason(root / name / timestamp(when), error));
 }
 
 }  // namespace
@@ -69,19 +69,19 @@ std::string timestamp(std::chrono::system_clock::time_point when) {
   return fmt::format("{}.{:03}Z", text, duration_cast<milliseconds>(when - floor<seconds>(when)).count());
 }
 
-tl::expected<fs::path, std::string> create_run_directory(const fs::path& store, const std::string& name,
-                                                         std::chrono::system_clock::time_point when) {
+std::expected<fs::path, std::string> create_run_directory(const fs::path& store, const std::string& name,
+                                                          std::chrono::system_clock::time_point when) {
   return create_linked_directory(store, name, when, {"latest"});
 }
 
-tl::expected<fs::path, std::string> create_other_directory(const fs::path& store, const std::string& name) {
+std::expected<fs::path, std::string> create_other_directory(const fs::path& store, const std::string& name) {
   std::vector links = {"latest-" + name};
   if (std::error_code ignored; !fs::exists(store / "latest/history.jsonl", ignored)) links.emplace_back("latest");
   return create_linked_directory(store, name, std::chrono::system_clock::now(), links);
 }
 
-tl::expected<void, std::string> write_file_in_parts(const fs::path& file,
-                                                    const std::function<void(const WritePart&)>& produce) {
+std::expected<void, std::string> write_file_in_parts(const fs::path& file,
+                                                     const std::function<void(const WritePart&)>& produce) {
   const int fd = open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
   int error = fd < 0 ? errno : 0;
   if (fd >= 0) {
@@ -94,11 +94,11 @@ tl::expected<void, std::string> write_file_in_parts(const fs::path& file,
     });
     if (close(fd) != 0 && error == 0) error = errno;
   }
-  if (error != 0) return tl::unexpected(reason(file, {error, std::generic_category()}));
+  if (error != 0) return std::unexpected(reason(file, {error, std::generic_category()}));
   return {};
 }
 
-tl::expected<void, std::string> write_file(const fs::path& file, std::string_view text) {
+std::expected<void, std::string> write_file(const fs::path& file, std::string_view text) {
   return write_file_in_parts(file, [text](const WritePart& write_part) { write_part(text); });
 }
 

@@ -3,11 +3,11 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 namespace harness {
@@ -19,20 +19,20 @@ std::string timestamp(std::chrono::system_clock::time_point when);
 
 // Makes a new directory for a run, points `latest` to it, and returns its absolute path. An error names the directory
 // and the reason.
-tl::expected<std::filesystem::path, std::string> create_run_directory(const std::filesystem::path& store,
-                                                                      const std::string& name,
-                                                                      std::chrono::system_clock::time_point when);
+std::expected<std::filesystem::path, std::string> create_run_directory(const std::filesystem::path& store,
+                                                                       const std::string& name,
+                                                                       std::chrono::system_clock::time_point when);
 
 // The same for what is no run, such as a search. `latest-NAME` points to it, and `latest` only while there is no run.
-tl::expected<std::filesystem::path, std::string> create_other_directory(const std::filesystem::path& store,
-                                                                        const std::string& name);
+std::expected<std::filesystem::path, std::string> create_other_directory(const std::filesystem::path& store,
+                                                                         const std::string& name);
 
 // Writes a whole file. The error names the file and the reason.
-tl::expected<void, std::string> write_file(const std::filesystem::path& file, std::string_view text);
+std::expected<void, std::string> write_file(const std::filesystem::path& file, std::string_view text);
 // The same for a file that is too large to keep in memory. Each part costs a system call.
 using WritePart = std::function<void(std::string_view)>;
-tl::expected<void, std::string> write_file_in_parts(const std::filesystem::path& file,
-                                                    const std::function<void(const WritePart&)>& produce);
+std::expected<void, std::string> write_file_in_parts(const std::filesystem::path& file,
+                                                     const std::function<void(const WritePart&)>& produce);
 
 // Formats a path for display: relative to the working directory if that is shorter.
 std::string shown(const std::filesystem::path& path);

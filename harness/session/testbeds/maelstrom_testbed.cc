@@ -77,7 +77,7 @@ class MaelstromTestbed : public SimulatedTestbed {
 
  private:
   sim::Simulation& simulation() const override { return *simulation_; }
-  tl::expected<void, RunError> log_to(const std::filesystem::path& directory) override {
+  std::expected<void, RunError> log_to(const std::filesystem::path& directory) override {
     for (const std::string& name : cluster_.setup().names) logs_[name] = directory / (name + ".log");
     cluster_.on_step = [this](const std::string& name) { on_output(name); };
     return {};

@@ -67,13 +67,13 @@ std::string what_folder_lacks(const std::filesystem::path& folder) {
 }
 
 // Returns a temporary folder for the nodes' data, or null if `directory` can hold it.
-tl::expected<std::unique_ptr<Scratch>, RunError> other_folder_for_data(
+std::expected<std::unique_ptr<Scratch>, RunError> other_folder_for_data(
     const std::filesystem::path& directory, const std::function<void(const std::string&)>& note) {
   const std::string lacking = what_folder_lacks(directory);
   if (lacking.empty()) return nullptr;
   auto other = std::make_unique<Scratch>("data");
   if (!what_folder_lacks(other->path()).empty()) {
-    return tl::unexpected(RunError{
+    return std::unexpected(RunError{
         kBadArguments, fmt::format("{} does not support {}, and the temporary folder cannot hold the nodes' data "
                                    "either: set TMPDIR or --store to a folder on a local disk",
                                    directory.string(), lacking)});
@@ -106,17 +106,17 @@ SshOptions ssh_options(const RunSettings& settings, const std::filesystem::path&
   return options;
 }
 
-tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
+std::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
     const RunSettings& settings, const System& system, const std::filesystem::path& directory,
     const std::optional<GuardScope>& plan, OnExit on_exit, const std::function<void(const std::string&)>& note) {
   std::unique_ptr<Scratch> disks;
-  tl::expected<std::unique_ptr<RealHosts>, std::string> hosts;
+  std::expected<std::unique_ptr<RealHosts>, std::string> hosts;
   const LocalHosts* on_this_machine = nullptr;
   const std::filesystem::path assertions = system.traits().folder.empty() ? "" : create_assertions_folder(directory);
   FileGuard guard_of_clients;
   if (settings.ssh.hosts.empty()) {
     auto other = other_folder_for_data(directory, note);
-    if (!other) return tl::unexpected(other.error());
+    if (!other) return std::unexpected(other.error());
     disks = std::move(*other);
     std::optional<GuardScope> with_outputs = plan;
     if (with_outputs && !assertions.empty()) with_outputs->outputs = {assertions};
@@ -132,7 +132,7 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
     hosts = std::move(local);
   } else {
     auto guard = FileGuard::create(plan);
-    if (!guard) return tl::unexpected(RunError{kBadArguments, guard.error()});
+    if (!guard) return std::unexpected(RunError{kBadArguments, guard.error()});
     guard_of_clients = std::move(*guard);
     SshOptions options = ssh_options(settings, directory);
     if (plan)
@@ -144,7 +144,7 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
   if (!hosts) {
     // Other local runs can fall back on loopback, but a machine may well refuse what images and guards need.
     const bool is_refusal = !settings.ssh.hosts.empty() || plan || system.traits().images;
-    return tl::unexpected(RunError{is_refusal ? kBadArguments : kHarnessFailed, hosts.error()});
+    return std::unexpected(RunError{is_refusal ? kBadArguments : kHarnessFailed, hosts.error()});
   }
   if (!settings.disk_rules.empty()) (*hosts)->set_disk_rules(settings.disk_rules);
   const RealHosts* const real_hosts = hosts->get();

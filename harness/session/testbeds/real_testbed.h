@@ -1,9 +1,9 @@
 // Nodes as real processes on hosts, in real time.
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <memory>
-#include <tl/expected.hpp>
 
 #include "harness/base/event_loop.h"
 #include "harness/base/scratch.h"
@@ -22,7 +22,7 @@ class RealTestbed : public Testbed {
  public:
   // The calling process must be single-threaded, because it enters the network namespace of the local hosts. The nodes'
   // logs and the data of local nodes go to `directory`. `note` is called with warnings about hosts.
-  static tl::expected<std::unique_ptr<RealTestbed>, RunError> create(
+  static std::expected<std::unique_ptr<RealTestbed>, RunError> create(
       const RunSettings& settings, const System& system, const std::filesystem::path& directory,
       const std::optional<GuardScope>& plan, OnExit on_exit, const std::function<void(const std::string&)>& note);
   RealTestbed(std::unique_ptr<Hosts> hosts, const RunSettings& settings, const System& system, OnExit on_exit);

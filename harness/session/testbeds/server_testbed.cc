@@ -90,12 +90,12 @@ class ServerTestbed : public Testbed {
 
 }  // namespace
 
-tl::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSettings& settings, const System& system,
-                                                                     const std::filesystem::path& directory,
-                                                                     const std::optional<GuardScope>& plan,
-                                                                     Testbed::OnExit on_exit) {
+std::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSettings& settings, const System& system,
+                                                                      const std::filesystem::path& directory,
+                                                                      const std::optional<GuardScope>& plan,
+                                                                      Testbed::OnExit on_exit) {
   if (const std::string& why = vtime::why_unavailable(); !why.empty())
-    return tl::unexpected(RunError{kBadArguments, "--sim: " + why});
+    return std::unexpected(RunError{kBadArguments, "--sim: " + why});
   auto scratch = directory.empty() ? std::make_unique<Scratch>("logs") : nullptr;
   servers::ServerHosts::Setup setup{
       .names = node_names(settings.nodes + settings.cluster.spares),
@@ -108,7 +108,7 @@ tl::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunSe
   std::error_code ignored;  // a folder that is missing is noticed when its files are opened
   std::filesystem::create_directory(setup.logs, ignored);
   auto sandbox = servers::Sandbox::create(setup.names, plan, setup.images);
-  if (!sandbox) return tl::unexpected(RunError{kBadArguments, "--sim: " + sandbox.error()});
+  if (!sandbox) return std::unexpected(RunError{kBadArguments, "--sim: " + sandbox.error()});
   return std::make_unique<ServerTestbed>(settings, system, std::move(*sandbox), std::move(setup), std::move(scratch));
 }
 

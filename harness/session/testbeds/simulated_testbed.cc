@@ -29,12 +29,12 @@ class DynamoTestbed : public SimulatedTestbed {
   sim::Simulation& simulation() const override { return *simulation_; }
 
   // Real nodes write their logs themselves.
-  tl::expected<void, RunError> log_to(const std::filesystem::path& directory) override {
+  std::expected<void, RunError> log_to(const std::filesystem::path& directory) override {
     for (int node = 0; node < world().size(); ++node) {
       const auto path = directory / (sim::World::name(node) + ".changes");
       changes_.emplace_back(path, std::ios::binary);
       if (!changes_.back())
-        return tl::unexpected(RunError{kHarnessFailed, errno_text("cannot write " + path.string())});
+        return std::unexpected(RunError{kHarnessFailed, errno_text("cannot write " + path.string())});
     }
     world().log_changes([this](int node, std::string_view bytes) { changes_[static_cast<size_t>(node)] << bytes; });
     world().log_lines([this, directory](int node, const std::string& line) {
@@ -55,8 +55,8 @@ std::unique_ptr<SimulatedTestbed> make_built_in_testbed(const RunSettings& setti
   return std::make_unique<DynamoTestbed>(settings);
 }
 
-tl::expected<void, RunError> SimulatedTestbed::attach(const RunSettings& settings,
-                                                      const std::filesystem::path& directory, OnExit on_exit) {
+std::expected<void, RunError> SimulatedTestbed::attach(const RunSettings& settings,
+                                                       const std::filesystem::path& directory, OnExit on_exit) {
   simulation().on_exit(std::move(on_exit));
   if (!settings.trace.empty()) world().queue().trace([this](const std::string& line) { trace_ << line << '\n'; });
   if (directory.empty()) return {};

@@ -2,10 +2,10 @@
 // process, or external programs that speak Maelstrom's protocol (maelstrom_testbed.h).
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <memory>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "harness/session/run_error.h"
 #include "harness/session/testbeds/testbed.h"
@@ -18,8 +18,8 @@ class SimulatedTestbed : public Testbed {
  public:
   // Call this function once, before the nodes start. External programs write their logs to `directory`, and built-in
   // nodes write their change logs there. If `directory` is empty, nothing is written.
-  tl::expected<void, RunError> attach(const RunSettings& settings, const std::filesystem::path& directory,
-                                      OnExit on_exit);
+  std::expected<void, RunError> attach(const RunSettings& settings, const std::filesystem::path& directory,
+                                       OnExit on_exit);
 
   Environment environment() override { return simulation().environment(); }
   bool over_budget() const override { return simulation().over_budget(); }
@@ -33,7 +33,7 @@ class SimulatedTestbed : public Testbed {
 
  private:
   virtual sim::Simulation& simulation() const = 0;
-  virtual tl::expected<void, RunError> log_to(const std::filesystem::path& directory) = 0;
+  virtual std::expected<void, RunError> log_to(const std::filesystem::path& directory) = 0;
 };
 
 std::unique_ptr<SimulatedTestbed> make_built_in_testbed(const RunSettings& settings);

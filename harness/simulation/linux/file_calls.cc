@@ -359,7 +359,7 @@ Fd open_as(const Call& call, int folder_argument, const std::filesystem::path& g
   return Fd(static_cast<int>(opened));
 }
 
-tl::expected<faults::SharedFile, int> log_write(Disk& disk, const Call& call, FileWrite write) {
+std::expected<faults::SharedFile, int> log_write(Disk& disk, const Call& call, FileWrite write) {
   auto& [descriptor, offset, size, flags] = write;
   const std::optional<ino_t> inode = disk.inode_of(descriptor);
   touch(disk, call, inode);
@@ -369,7 +369,7 @@ tl::expected<faults::SharedFile, int> log_write(Disk& disk, const Call& call, Fi
   const auto length = static_cast<off_t>(std::min<uint64_t>(size, INT_MAX));
   if ((mode & O_APPEND) != 0 || (flags & RWF_APPEND) != 0) offset = size_of(file);
   if (offset < 0) offset = ::lseek(descriptor.get(), 0, SEEK_CUR);
-  if (offset > size_of(file) - length && lacks_room(disk, file)) return tl::unexpected(ENOSPC);
+  if (offset > size_of(file) - length && lacks_room(disk, file)) return std::unexpected(ENOSPC);
   if (offset > std::numeric_limits<off_t>::max() - length) return nullptr;  // the kernel rejects it
   disk.before_change(file, offset, length);
   return (mode & O_DSYNC) != 0 || (flags & (RWF_DSYNC | RWF_SYNC)) != 0 ? file : nullptr;

@@ -72,12 +72,12 @@ void add_veth_pair(std::string_view name) {
 
 }  // namespace
 
-tl::expected<std::vector<Fd>, std::string> make_networks_of_hosts(size_t hosts) {
+std::expected<std::vector<Fd>, std::string> make_networks_of_hosts(size_t hosts) {
   const Fd of_clients = open_to_read("/proc/self/ns/net");
   Interface("lo").set(SIOCSIFADDR, kAddressOfLoopback);
   std::vector<Fd> networks;
   for (uint32_t ip = Network::kFirstNode; networks.size() < hosts; ++ip) {
-    if (::unshare(CLONE_NEWNET) != 0) return tl::unexpected(why_no_namespaces(errno));
+    if (::unshare(CLONE_NEWNET) != 0) return std::unexpected(why_no_namespaces(errno));
     networks.push_back(open_to_read("/proc/self/ns/net"));
     Interface("lo").set(SIOCSIFADDR, kAddressOfLoopback);
     add_veth_pair(kInterfaceOfHost);

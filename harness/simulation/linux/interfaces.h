@@ -4,8 +4,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/system_calls.h"
@@ -19,6 +19,6 @@ inline constexpr char kInterfaceOfHost[] = "eth0";
 
 // The caller must be root of a network namespace of its own, which becomes that of the clients. Returns a further one
 // for each host, in which kInterfaceOfHost has the host's address. A kernel without veth gives it only `lo`.
-tl::expected<std::vector<Fd>, std::string> make_networks_of_hosts(size_t hosts);
+std::expected<std::vector<Fd>, std::string> make_networks_of_hosts(size_t hosts);
 
 }  // namespace harness::servers

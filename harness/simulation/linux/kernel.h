@@ -5,13 +5,13 @@
 #include <sys/socket.h>
 
 #include <chrono>
+#include <expected>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
-#include <tl/expected.hpp>
 #include <utility>
 #include <vector>
 
@@ -136,7 +136,7 @@ struct FileWrite {
   uint64_t size, flags = 0;
 };
 // Call it before the write is made. Returns the file if the write must also sync it, or else null; or an errno.
-tl::expected<faults::SharedFile, int> log_write(Disk& disk, const vtime::Call& call, FileWrite write);
+std::expected<faults::SharedFile, int> log_write(Disk& disk, const vtime::Call& call, FileWrite write);
 
 // The thread waits for the disk by making its call again and again, and continue_sync() answers the last one.
 vtime::Outcome begin_sync(Kernel& kernel, const vtime::Call& call, Sync sync);

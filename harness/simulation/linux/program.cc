@@ -21,15 +21,15 @@ Program::~Program() {
   wake_neighbours();
 }
 
-tl::expected<void, std::string> Program::start(const std::vector<std::string>& argv, Subprocess::Options options,
-                                               uint64_t seed) {
-  if (!kernel_.world.refusal().empty()) return tl::unexpected(kernel_.world.refusal());
+std::expected<void, std::string> Program::start(const std::vector<std::string>& argv, Subprocess::Options options,
+                                                uint64_t seed) {
+  if (!kernel_.world.refusal().empty()) return std::unexpected(kernel_.world.refusal());
   if (const FileGuard& guard = kernel_.sandbox.guard(); !guard.has_view()) options.enclosure = guard.enclosure();
   options.before_exec = [this] { return kernel_.sandbox.enter(kernel_.host); };
   auto started = vtime::Supervisor::start(argv, options, seed, &kernel_);
   if (!started) {
     kernel_.world.refuse("the harness cannot start " + kernel_.user->name + ": " + started.error());
-    return tl::unexpected(started.error());
+    return std::unexpected(started.error());
   }
   started_.emplace(std::move(*started));
   // Until the program is executed, its subreaper has copies of all our sockets, and would delay their ends.

@@ -20,8 +20,8 @@ class Program : public Io::Program {
   Program(Kernel kernel, const sim::Clock& clock, std::vector<Program*>& all);
   ~Program() override;
 
-  tl::expected<void, std::string> start(const std::vector<std::string>& argv, Subprocess::Options options,
-                                        uint64_t seed);
+  std::expected<void, std::string> start(const std::vector<std::string>& argv, Subprocess::Options options,
+                                         uint64_t seed);
   bool has_ended() override { return !started_ || !started_->supervisor; }
   Subprocess::End kill() override;
   std::string why_not_executed() override;

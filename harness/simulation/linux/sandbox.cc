@@ -36,7 +36,7 @@ Status mount_disks(const std::vector<std::string>& hosts) {
       std::ranges::all_of(hosts, [&](const std::string& host) { return in_memory(Sandbox::kFolder + ("/" + host)); }))
     return {};
   if (errno != EACCES && errno != EPERM) return errno_error(fmt::format("mounting the disks on {}", Sandbox::kFolder));
-  return tl::unexpected(errno_text("mounting the disks") + container_remedy("--security-opt apparmor=unconfined"));
+  return std::unexpected(errno_text("mounting the disks") + container_remedy("--security-opt apparmor=unconfined"));
 }
 
 // Programs that size themselves by these files often fail without them. They agree with harness/vtime.
@@ -65,14 +65,14 @@ void make_files_up(const std::vector<std::string>& hosts, const ImageSetup& imag
   }
 }
 
-using Told = tl::expected<std::string, std::string>;
+using Told = std::expected<std::string, std::string>;
 
 void tell(const Fd& socket, const Told& told) { send_parcel(socket.get(), told ? "+" + *told : "-" + told.error()); }
 
 Told hear(const Fd& socket) {
   const std::string text = receive_parcel(socket.get(), PATH_MAX).text;
-  if (text.empty()) return tl::unexpected(std::string("the process that makes the namespaces has ended"));
-  return text[0] == '+' ? Told(text.substr(1)) : tl::unexpected(text.substr(1));
+  if (text.empty()) return std::unexpected(std::string("the process that makes the namespaces has ended"));
+  return text[0] == '+' ? Told(text.substr(1)) : std::unexpected(text.substr(1));
 }
 
 // Ends in the mount namespace of the clients. It tells the harness about the view, and then about the disks.
@@ -87,12 +87,12 @@ int make_mounts(const Fd& harness, const std::vector<std::string>& hosts, const 
   };
   View::Nodes nodes{.folders = {}, .are_on_machine = false, .prepare = [&prepare] { return prepare(true); }};
   for (const std::string& host : hosts) nodes.folders.push_back(std::filesystem::path(Sandbox::kFolder) / host);
-  const auto view = scope ? View::create(*scope, nodes) : tl::unexpected(std::string());
-  tell(harness, view.map(&View::descriptors));
+  const auto view = scope ? View::create(*scope, nodes) : std::unexpected(std::string());
+  tell(harness, view.transform(&View::descriptors));
   const Status ready = !view                                               ? prepare(false)
                        : ::setns(view->of_clients.get(), CLONE_NEWNS) == 0 ? Status()
                                                                            : errno_error("entering the overlays");
-  tell(harness, ready ? Told() : tl::unexpected(ready.error()));
+  tell(harness, ready ? Told() : std::unexpected(ready.error()));
   return hear(harness) ? 0 : 1;
 }
 
@@ -102,11 +102,11 @@ int make_namespaces(const Fd& harness, bool rootless, const std::vector<std::str
   const uid_t user = ::geteuid();
   const gid_t group = ::getegid();
   const bool made = ::unshare((rootless ? CLONE_NEWUSER : 0) | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWIPC) == 0;
-  tell(harness, made ? Told() : tl::unexpected(why_no_namespaces(errno)));
+  tell(harness, made ? Told() : std::unexpected(why_no_namespaces(errno)));
   if (!made || !hear(harness)) return 1;
   const Status is_root = rootless ? become_root_inside(user, group) : Status();
   const auto networks = is_root.and_then([&hosts] { return make_networks_of_hosts(hosts.size()); });
-  tell(harness, networks.map([](const std::vector<Fd>& all) {
+  tell(harness, networks.transform([](const std::vector<Fd>& all) {
     std::string numbers;
     for (const Fd& each : all) numbers += fmt::format("{} ", each.get());
     return numbers;
@@ -122,14 +122,14 @@ sockaddr_un address_of(const std::filesystem::path& file) {
 
 }  // namespace
 
-tl::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string>& hosts,
-                                                   const std::optional<GuardScope>& scope, const ImageSetup& images) {
+std::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string>& hosts,
+                                                    const std::optional<GuardScope>& scope, const ImageSetup& images) {
   auto ends = open_socket_pair(SOCK_SEQPACKET);
-  if (!ends) return tl::unexpected(ends.error());
+  if (!ends) return std::unexpected(ends.error());
   const bool rootless = !may_make_networks();
   auto maker =
       Subprocess::start_copy([&] { return make_namespaces(ends->theirs, rootless, hosts, scope, images); }, {});
-  if (!maker) return tl::unexpected(maker.error());
+  if (!maker) return std::unexpected(maker.error());
   ends->theirs.close();
   const pid_t id = maker->started().value_or(0);
   const Told made = hear(ends->ours).and_then([&](const std::string&) {
@@ -137,9 +137,9 @@ tl::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string
     tell(ends->ours, {});
     return hear(ends->ours);
   });
-  if (!made) return tl::unexpected(made.error());
+  if (!made) return std::unexpected(made.error());
   const Told view = hear(ends->ours);
-  if (const Told disks = hear(ends->ours); !disks) return tl::unexpected(disks.error());
+  if (const Told disks = hear(ends->ours); !disks) return std::unexpected(disks.error());
 
   Sandbox sandbox;
   for (const std::string_view kind : {"user", "mnt", "net", "ipc"}) {
@@ -158,7 +158,7 @@ tl::expected<Sandbox, std::string> Sandbox::create(const std::vector<std::string
   if (scope) {
     auto guard = view ? FileGuard::adopt(id, *view, *scope)
                       : FileGuard::read_only(*scope, {sandbox.own_path(".")}, view.error());
-    if (!guard) return tl::unexpected(guard.error());
+    if (!guard) return std::unexpected(guard.error());
     sandbox.guard_ = std::move(*guard);
   }
   for (const int type : {SOCK_STREAM, SOCK_SEQPACKET}) {

@@ -5,11 +5,11 @@
 
 #include <array>
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <map>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/system_calls.h"
@@ -24,9 +24,9 @@ class Sandbox {
   static std::string ip_of(size_t host) { return "10.0.0." + std::to_string(host + 1); }
 
   // Each of `hosts` gets the folder kFolder/NAME, its host name, and a line in /etc/hosts.
-  static tl::expected<Sandbox, std::string> create(const std::vector<std::string>& hosts,
-                                                   const std::optional<GuardScope>& scope,
-                                                   const ImageSetup& images = {});
+  static std::expected<Sandbox, std::string> create(const std::vector<std::string>& hosts,
+                                                    const std::optional<GuardScope>& scope,
+                                                    const ImageSetup& images = {});
   static bool makes_up(const std::string& file);  // such as /proc/meminfo
   // Writes a file, or a folder of files, that programs can read, and returns their path to it. The keys of `files` are
   // what follows that path. It lasts until many others have been written, and serves again meanwhile.

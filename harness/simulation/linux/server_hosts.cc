@@ -83,7 +83,7 @@ Io::Started ServerHosts::start(const std::vector<std::string>& argv, const Subpr
     return word.starts_with('/') && ::access(word.c_str(), R_OK) == 0;
   });
   program->account = script == argv.end() ? name : std::filesystem::path(*script).filename().string();
-  if (auto started = program->start(argv, options, seed_for(name)); !started) return tl::unexpected(started.error());
+  if (auto started = program->start(argv, options, seed_for(name)); !started) return std::unexpected(started.error());
   return program;
 }
 
@@ -136,7 +136,7 @@ Inspection ServerHosts::inspection_of(const std::string& name) {
 Hosts::Status ServerHosts::open_log(const std::string& name) {
   Process& process = processes_.at(name);
   auto pipe = open_pipe();
-  if (!pipe) return tl::unexpected(pipe.error());
+  if (!pipe) return std::unexpected(pipe.error());
   process.output = std::move(*pipe);
   ::fcntl(process.output.reader.get(), F_SETFL, O_NONBLOCK);
   process.readable = watch(process.output.reader.get(), Ready::kToRead, [this, name] { copy_to_logs(name); });
@@ -240,10 +240,10 @@ std::unique_ptr<Io::Watch> ServerHosts::watch(int descriptor, Ready ready, Loop:
                       [call = std::move(call)](uint32_t) { call(); });
 }
 
-tl::expected<Fd, int> ServerHosts::connect(const sockaddr_in& address) {
+std::expected<Fd, int> ServerHosts::connect(const sockaddr_in& address) {
   Fd near(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   const int error = tcp_.connect(tcp_.open(near, harness_), near, Endpoint::of(address));
-  if (error != EINPROGRESS) return tl::unexpected(error);
+  if (error != EINPROGRESS) return std::unexpected(error);
   return near;
 }
 
@@ -320,7 +320,7 @@ nemesis::Applied ServerHosts::apply(const nemesis::FaultEvent& event) {
       return measured;
     default:
       for (const std::string& node : event.nodes) {
-        if (Status done = apply_to_node(event, node, measured); !done) return tl::unexpected(done.error());
+        if (Status done = apply_to_node(event, node, measured); !done) return std::unexpected(done.error());
       }
       return measured;
   }
@@ -376,7 +376,7 @@ Hosts::Status ServerHosts::apply_to_node(const nemesis::FaultEvent& event, const
     if (event.action == Action::kGoodDisk) count(checkers::kDisturbedWrites, disturbed);
     return {};
   }
-  if (nemesis::info(event.action).undo != Action::kTrueClock) return tl::unexpected(why_not(event.action));
+  if (nemesis::info(event.action).undo != Action::kTrueClock) return std::unexpected(why_not(event.action));
   machine.clock.set_skew(event.clock_skew, event.strobe_period);
   machine.clock.set_drift(world_.time(), event.drift_millionths);
   if (event.clock_skew.count() != 0 || event.drift_millionths != 0) count(checkers::kChangedClocks, 1);

@@ -65,7 +65,7 @@ class ServerHosts : public Hosts, public Io {
   Loop& loop() override { return world_; }
   std::unique_ptr<Watch> watch(int descriptor, Ready ready, Loop::Call call) override;
   using Hosts::watch;
-  tl::expected<Fd, int> connect(const sockaddr_in& address) override;
+  std::expected<Fd, int> connect(const sockaddr_in& address) override;
   int connect_error(const Fd& socket) override { return tcp_.find(inode_of_socket(socket))->error; }
   Started start(const std::vector<std::string>& argv, const Subprocess::Options& options) override;
 

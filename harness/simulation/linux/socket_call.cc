@@ -13,22 +13,22 @@ namespace harness::servers {
 namespace {
 
 // The error is EADDRNOTAVAIL for an address that is really one of IPv6.
-tl::expected<Endpoint, int> endpoint_at(const SocketCall& it, vtime::Address place, size_t size) {
+std::expected<Endpoint, int> endpoint_at(const SocketCall& it, vtime::Address place, size_t size) {
   const auto family = it.tracee.get<sa_family_t>(place);
   const bool takes_ipv4 = it.socket.option(IPPROTO_IPV6, IPV6_V6ONLY) == 0;
   if (!it.socket.is_ipv6 || (family == AF_INET && !it.is_tcp() && it.tracee.call() != SYS_bind)) {
-    if (size < sizeof(sockaddr_in)) return tl::unexpected(EINVAL);
-    if (family != AF_INET && family != AF_UNSPEC) return tl::unexpected(EAFNOSUPPORT);
+    if (size < sizeof(sockaddr_in)) return std::unexpected(EINVAL);
+    if (family != AF_INET && family != AF_UNSPEC) return std::unexpected(EAFNOSUPPORT);
     return Endpoint::of(it.tracee.get<sockaddr_in>(place));
   }
-  if (size < offsetof(sockaddr_in6, sin6_scope_id)) return tl::unexpected(EINVAL);
-  if (family != AF_INET6) return tl::unexpected(EAFNOSUPPORT);
+  if (size < offsetof(sockaddr_in6, sin6_scope_id)) return std::unexpected(EINVAL);
+  if (family != AF_INET6) return std::unexpected(EAFNOSUPPORT);
   const auto given = it.tracee.get<sockaddr_in6>(place);
   if (IN6_IS_ADDR_UNSPECIFIED(&given.sin6_addr)) return Endpoint{INADDR_ANY, ntohs(given.sin6_port), takes_ipv4, true};
   if (IN6_IS_ADDR_V4MAPPED(&given.sin6_addr))
     return Endpoint{ntohl(given.sin6_addr.s6_addr32[3]), ntohs(given.sin6_port), takes_ipv4};
   it.kernel.withhold("an IPv6 address");
-  return tl::unexpected(EADDRNOTAVAIL);
+  return std::unexpected(EADDRNOTAVAIL);
 }
 
 }  // namespace
@@ -85,15 +85,15 @@ vtime::Outcome SocketCall::deny(const std::string& what, int error) const {
   return call.answer(-error);
 }
 
-tl::expected<Endpoint, int> SocketCall::own_address() const {
+std::expected<Endpoint, int> SocketCall::own_address() const {
   const auto own = endpoint_at(*this, tracee.argument(1), static_cast<socklen_t>(tracee.argument(2)));
-  return own && !own->takes_ipv4 && !own->takes_ipv6 ? tl::unexpected(EINVAL) : own;
+  return own && !own->takes_ipv4 && !own->takes_ipv6 ? std::unexpected(EINVAL) : own;
 }
 
-tl::expected<Endpoint, int> SocketCall::destination(vtime::Address address, size_t size) const {
+std::expected<Endpoint, int> SocketCall::destination(vtime::Address address, size_t size) const {
   const auto other = endpoint_at(*this, address, static_cast<socklen_t>(size));
   if (!other) return other;
-  if (!other->takes_ipv4) return tl::unexpected(ENETUNREACH);
+  if (!other->takes_ipv4) return std::unexpected(ENETUNREACH);
   return Endpoint{other->ip, other->port};
 }
 

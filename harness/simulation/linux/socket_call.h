@@ -4,8 +4,8 @@
 #include <sys/socket.h>
 
 #include <algorithm>
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/simulation/linux/kernel.h"
@@ -43,8 +43,8 @@ struct SocketCall {
   Handled ends(Handled outcome) const;  // forgets the deadline of repeat_when(), unless the thread waits
   vtime::Outcome deny(const std::string& what, int error) const;  // fails the call, and notes that on the time line
 
-  tl::expected<Endpoint, int> own_address() const;  // that of bind(2)
-  tl::expected<Endpoint, int> destination(vtime::Address address, size_t size) const;
+  std::expected<Endpoint, int> own_address() const;  // that of bind(2)
+  std::expected<Endpoint, int> destination(vtime::Address address, size_t size) const;
   // Returns the errno of a call that sends a datagram, or prepares to. A program may miss what is outside the world.
   int noting_outside(int error) const;
   void report(Endpoint end, vtime::Address to, vtime::Address size_at) const;

@@ -128,14 +128,14 @@ struct NamedOption {
 };
 
 // The value as Socket::options holds it, or an errno.
-tl::expected<int, int> value_to_set(const vtime::Tracee& tracee, const NamedOption& option) {
+std::expected<int, int> value_to_set(const vtime::Tracee& tracee, const NamedOption& option) {
   const vtime::Address place = tracee.argument(3);
   const auto size = static_cast<socklen_t>(tracee.argument(4));
   const size_t needed = option.is_timeout() ? sizeof(timeval) : option.is(SO_LINGER) ? sizeof(linger) : sizeof(int);
-  if (size < needed && option.level != IPPROTO_IP) return tl::unexpected(EINVAL);
+  if (size < needed && option.level != IPPROTO_IP) return std::unexpected(EINVAL);
   if (option.is_timeout()) {
     const auto time = tracee.get<timeval>(place);
-    if (time.tv_usec < 0 || time.tv_usec >= 1'000'000) return tl::unexpected(EDOM);
+    if (time.tv_usec < 0 || time.tv_usec >= 1'000'000) return std::unexpected(EDOM);
     return static_cast<int>(std::clamp(time.tv_sec, 0L, 1'000'000L) * 1000 + (time.tv_usec + 999) / 1000);
   }
   const int value = size < needed ? tracee.get<unsigned char>(place) : tracee.get<int>(place);
@@ -143,7 +143,7 @@ tl::expected<int, int> value_to_set(const vtime::Tracee& tracee, const NamedOpti
   if (option.is(SO_SNDBUF) || option.is(SO_RCVBUF)) return 2 * std::clamp(value, 2304, option.row->initial);
   if (option.row->use == OptionUse::kDenied) return value;
   if (option.row->max == 1) return int{value != 0};
-  if (value < option.row->min || value > option.row->max) return tl::unexpected(EINVAL);
+  if (value < option.row->min || value > option.row->max) return std::unexpected(EINVAL);
   return value;
 }
 

@@ -36,12 +36,12 @@ constexpr std::string_view kNotExecuted =
 
 NodeProcess::NodeProcess(Fd errors) : errors_(std::move(errors)), errors_begin_(::lseek(errors_.get(), 0, SEEK_END)) {}
 
-tl::expected<std::unique_ptr<NodeProcess>, std::string> NodeProcess::start(const std::vector<std::string>& command,
-                                                                           const Options& options) {
+std::expected<std::unique_ptr<NodeProcess>, std::string> NodeProcess::start(const std::vector<std::string>& command,
+                                                                            const Options& options) {
   Fd errors = open_errors(options.log);
   if (!errors) return errno_error(options.log.empty() ? "memory for its standard error" : options.log.string());
   std::unique_ptr<NodeProcess> node(new NodeProcess(std::move(errors)));
-  auto program = LineProgram::start([&](int input, int output) -> tl::expected<Subprocess, std::string> {
+  auto program = LineProgram::start([&](int input, int output) -> std::expected<Subprocess, std::string> {
     const Subprocess::Options place{.input = input,
                                     .output = output,
                                     .errors = node->errors_.get(),
@@ -50,11 +50,11 @@ tl::expected<std::unique_ptr<NodeProcess>, std::string> NodeProcess::start(const
                                     .enclosure = options.enclosure};
     if (!options.supervisor_seed) return Subprocess::start(command, place);
     auto started = vtime::Supervisor::start(command, place, *options.supervisor_seed);
-    if (!started) return tl::make_unexpected(started.error());
+    if (!started) return std::unexpected(started.error());
     node->supervisor_ = std::move(started->supervisor);
     return std::move(started->program);
   });
-  if (!program) return tl::make_unexpected(program.error());
+  if (!program) return std::unexpected(program.error());
   node->program_ = std::move(*program);
   return node;
 }

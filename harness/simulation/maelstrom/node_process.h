@@ -5,12 +5,12 @@
 #include <sys/types.h>
 
 #include <chrono>
+#include <expected>
 #include <filesystem>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/line_program.h"
@@ -32,8 +32,8 @@ class NodeProcess {
     std::optional<uint64_t> supervisor_seed = {};
   };
   // The error says why the program could not be started.
-  static tl::expected<std::unique_ptr<NodeProcess>, std::string> start(const std::vector<std::string>& command,
-                                                                       const Options& options);
+  static std::expected<std::unique_ptr<NodeProcess>, std::string> start(const std::vector<std::string>& command,
+                                                                        const Options& options);
 
   void write(std::string_view line) { program_->write(line); }
   bool flush() { return program_->flush(); }

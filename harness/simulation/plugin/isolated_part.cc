@@ -26,22 +26,23 @@ constexpr std::chrono::seconds kLongestCall{10};
 
 // Handles the plug-in's calls with `serve` until the plug-in sends kDone. Returns the result that kDone carries. The
 // error says why the plug-in did not finish.
-tl::expected<std::string, std::string> await_done(
+std::expected<std::string, std::string> await_done(
     isolated::Channel& channel, const std::function<void(const Frame&)>& serve = [](const Frame&) {}) {
   ProgramTimer timer(::getpid(), kLongestCall);
   while (true) {
     const std::optional<Frame> frame = channel.receive();
     if (timer.expired()) {
-      return tl::unexpected(fmt::format("it ran out of time: a call did not return within {} s", kLongestCall.count()));
+      return std::unexpected(
+          fmt::format("it ran out of time: a call did not return within {} s", kLongestCall.count()));
     }
     if (channel.timed_out()) continue;
-    if (!frame) return tl::unexpected(std::string("it crashed, or called exit()"));
+    if (!frame) return std::unexpected(std::string("it crashed, or called exit()"));
     try {
       if (frame->op == Op::kDone) return frame->fields.at(0);
-      if (frame->op == Op::kFailed) return tl::unexpected(frame->fields.at(0));
+      if (frame->op == Op::kFailed) return std::unexpected(frame->fields.at(0));
       serve(*frame);
     } catch (const std::out_of_range&) {
-      return tl::unexpected(std::string("it wrote garbage to its connection to the node"));
+      return std::unexpected(std::string("it wrote garbage to its connection to the node"));
     }
   }
 }
@@ -56,12 +57,12 @@ std::string& loaded_library() {
 //
 // The cache is leaked on purpose: in a forked child, its destructor would kill the parent's fork servers. A fork server
 // exits anyway when the process that created it does.
-tl::expected<isolated::Channel, std::string> start_part(const plugin::Node& functions) {
+std::expected<isolated::Channel, std::string> start_part(const plugin::Node& functions) {
   static auto& starters = *new std::map<std::pair<pid_t, std::string>, isolated::PartStarter>;
   const std::pair key(::getpid(), loaded_library());
   if (!starters.contains(key)) {
     auto starter = isolated::PartStarter::make(loaded_library(), &functions);
-    if (!starter) return tl::unexpected(starter.error());
+    if (!starter) return std::unexpected(starter.error());
     starters.emplace(key, std::move(*starter));
   }
   return starters.at(key).start_part(kLongestCall);
@@ -101,7 +102,7 @@ class IsolatedPart : public plugin::Part {
   static std::string flag(bool value) { return value ? "1" : ""; }
 
   template <typename T>
-  T value_or_exit(tl::expected<T, std::string> result) const {
+  T value_or_exit(std::expected<T, std::string> result) const {
     if (result) return std::move(*result);
     fmt::print(stderr, "harness: the plug-in failed in {} at {} ms: {}\n", node.name(), node.now_ms(), result.error());
     constexpr int kFailed = 255;
@@ -209,22 +210,22 @@ class IsolatedPart : public plugin::Part {
 
 }  // namespace
 
-tl::expected<const plugin::Plug*, std::string> load_isolated_part(const std::string& file) {
+std::expected<const plugin::Plug*, std::string> load_isolated_part(const std::string& file) {
   // The library's role is read only once, so that the library cannot claim another role later.
   static plugin::Plug plug{plugin::Role::kRepair, plugin::make<IsolatedPart>};
   std::error_code error;
   const std::string library = std::filesystem::canonical(file, error).string();
-  if (error) return tl::unexpected(fmt::format("{}: {}", file, error.message()));
+  if (error) return std::unexpected(fmt::format("{}: {}", file, error.message()));
   if (library == loaded_library()) return &plug;
   auto starter = isolated::PartStarter::make(library, nullptr);
-  if (!starter) return tl::unexpected(starter.error());
+  if (!starter) return std::unexpected(starter.error());
   const auto role = starter->start_part(kLongestCall).and_then([](isolated::Channel part) { return await_done(part); });
   if (!role) {
     const size_t named = role.error().starts_with(library + ": ") ? library.size() + 2 : 0;
-    return tl::unexpected(fmt::format("{}: {}", file, role.error().substr(named)));
+    return std::unexpected(fmt::format("{}: {}", file, role.error().substr(named)));
   }
   if (number_in(*role) > static_cast<uint64_t>(plugin::Role::kTables)) {
-    return tl::unexpected(fmt::format("{}: its plugin::kPlug does not name a role from part.h", file));
+    return std::unexpected(fmt::format("{}: its plugin::kPlug does not name a role from part.h", file));
   }
   plug.role = static_cast<plugin::Role>(number_in(*role));
   loaded_library() = library;

@@ -3,8 +3,8 @@
 // plug-ins of different nodes share no variables, and can affect the run only through plugin::Node.
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "node/plugin/part.h"
 
@@ -15,6 +15,6 @@ namespace harness {
 //
 // If a plug-in crashes, throws, or does not return from a call within 10 s, this process also exits, with a message on
 // standard error and exit code 255.
-tl::expected<const plugin::Plug*, std::string> load_isolated_part(const std::string& file);
+std::expected<const plugin::Plug*, std::string> load_isolated_part(const std::string& file);
 
 }  // namespace harness

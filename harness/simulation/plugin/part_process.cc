@@ -218,17 +218,17 @@ int start_parts(const std::string& library, int socket, const plugin::Node* func
 
 }  // namespace
 
-tl::expected<PartStarter, std::string> PartStarter::make(const std::string& library, const plugin::Node* functions) {
+std::expected<PartStarter, std::string> PartStarter::make(const std::string& library, const plugin::Node* functions) {
   auto orders = open_socket_pair(SOCK_STREAM);
-  if (!orders) return tl::unexpected(orders.error());
+  if (!orders) return std::unexpected(orders.error());
   auto process = Subprocess::start_copy([&] { return start_parts(library, orders->theirs.get(), functions); }, {});
-  if (!process) return tl::unexpected(process.error());
+  if (!process) return std::unexpected(process.error());
   return PartStarter(std::move(*process), std::move(orders->ours));
 }
 
-tl::expected<Channel, std::string> PartStarter::start_part(std::chrono::seconds timeout) {
+std::expected<Channel, std::string> PartStarter::start_part(std::chrono::seconds timeout) {
   auto to = open_socket_pair(SOCK_STREAM), from = open_socket_pair(SOCK_STREAM);
-  if (!to || !from) return tl::unexpected(to ? from.error() : to.error());
+  if (!to || !from) return std::unexpected(to ? from.error() : to.error());
   const timeval time{timeout.count(), 0}, look{0, std::chrono::microseconds(ProgramTimer::kLookEvery).count()};
   ::setsockopt(to->ours.get(), SOL_SOCKET, SO_SNDTIMEO, &time, sizeof time);
   ::setsockopt(from->ours.get(), SOL_SOCKET, SO_RCVTIMEO, &look, sizeof look);

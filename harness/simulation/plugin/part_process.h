@@ -1,8 +1,8 @@
 // The processes in which students' plug-ins run (isolated_part.h). The node trusts nothing that they send.
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "harness/base/subprocess.h"
 #include "harness/simulation/plugin/channel.h"
@@ -17,12 +17,12 @@ class PartStarter {
   // Starts the fork server. Each plug-in process inherits a copy of `functions`, and calls join(), hash() and
   // is_tombstone() on that copy without contacting the node. If `functions` is null, a plug-in process only reports
   // which node component the library replaces (its role), and exits.
-  static tl::expected<PartStarter, std::string> make(const std::string& library, const plugin::Node* functions);
+  static std::expected<PartStarter, std::string> make(const std::string& library, const plugin::Node* functions);
 
   // Starts a plug-in process, and returns the channel to it. The process confines itself, loads the library, and sends
   // kDone or kFailed. It then passes events to the plug-in until the channel is closed. Sending gives up after
   // `timeout`, and receiving after ProgramTimer::kLookEvery.
-  tl::expected<Channel, std::string> start_part(std::chrono::seconds timeout);
+  std::expected<Channel, std::string> start_part(std::chrono::seconds timeout);
 
  private:
   PartStarter(Subprocess process, Fd orders) : process_(std::move(process)), orders_(std::move(orders)) {}

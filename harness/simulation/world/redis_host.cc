@@ -258,7 +258,7 @@ void RedisHost::copy_redis_to_disk() {
 // ---- The connection
 
 node::RedisResult<void> RedisHost::connect() {
-  if (!redis_.running()) return tl::unexpected(RedisTrouble{"Connection refused", RedisTrouble::Kind::kAway});
+  if (!redis_.running()) return std::unexpected(RedisTrouble{"Connection refused", RedisTrouble::Kind::kAway});
   client_ = redis_.connect(now());
   return {};
 }
@@ -278,7 +278,7 @@ void RedisHost::send(const Command& words) {
 }
 
 node::RedisResult<node::RedisReply> RedisHost::next_reply() {
-  if (replies_.empty()) return tl::unexpected(RedisTrouble{"Connection reset by peer", RedisTrouble::Kind::kAway});
+  if (replies_.empty()) return std::unexpected(RedisTrouble{"Connection reset by peer", RedisTrouble::Kind::kAway});
   node::RedisReply reply = std::move(replies_.front());
   replies_.pop_front();
   return reply;

@@ -63,16 +63,16 @@ SimHosts::Status SimHosts::start(const std::string& host, const std::vector<std:
   std::vector<const char*> words;
   for (const std::string& word : argv) words.push_back(word.c_str());
   auto parsed = node::parse_command_line(static_cast<int>(words.size()), words.data());
-  if (!parsed) return tl::unexpected(parsed.error());
+  if (!parsed) return std::unexpected(parsed.error());
   auto* line = std::get_if<node::CommandLine>(&*parsed);
   const int node = number(host);
   if (line == nullptr || node < 0)
-    return tl::unexpected(std::string("this command line does not belong to a node of this simulation"));
+    return std::unexpected(std::string("this command line does not belong to a node of this simulation"));
   if (node::needs_real_files(line->options.bug))
-    return tl::unexpected(std::string("this planted bug cannot be simulated: run it without --sim"));
+    return std::unexpected(std::string("this planted bug cannot be simulated: run it without --sim"));
   if (!line->options.plugin_file.empty()) {
     const auto part = load_isolated_part(line->options.plugin_file);
-    if (!part) return tl::unexpected("--plugin: " + part.error());
+    if (!part) return std::unexpected("--plugin: " + part.error());
     line->options.plug = *part;
   }
   if (line->storage == node::StorageKind::kRedis && redis_of(node) == nullptr) {
@@ -95,7 +95,7 @@ SimHosts::Status SimHosts::cut_power() {
 void SimHosts::stop_all(std::chrono::milliseconds /*grace*/) { (void)cut_power(); }
 
 nemesis::Applied SimHosts::apply(const nemesis::FaultEvent& event) {
-  if (std::string why = why_not(event.action); !why.empty()) return tl::unexpected(std::move(why));
+  if (std::string why = why_not(event.action); !why.empty()) return std::unexpected(std::move(why));
   measurements_.clear();
   std::vector<int> nodes;
   for (const std::string& name : event.nodes) {

@@ -38,10 +38,10 @@ class DynamoDumps : public Dumps {
 
   Parsed<std::string> read_page(const Reply& reply, DumpReader& reader, checkers::Dump& dump) const override {
     if (reply.kind != Reply::Kind::kArray || reply.elements.empty()) {
-      return tl::unexpected("DEBUG DUMP: expected [cursor, JSON …], got " + describe(reply));
+      return std::unexpected("DEBUG DUMP: expected [cursor, JSON …], got " + describe(reply));
     }
     for (size_t i = 1; i < reply.elements.size(); ++i) {
-      if (auto added = reader.add(reply.elements[i].text, dump); !added) return tl::unexpected(added.error());
+      if (auto added = reader.add(reply.elements[i].text, dump); !added) return std::unexpected(added.error());
     }
     const Reply& cursor = reply.elements[0];
     return cursor.kind == Reply::Kind::kInteger ? std::to_string(cursor.integer) : cursor.text;

@@ -110,14 +110,14 @@ class DynamoInspector : public Inspector {
     return {{"RING"}, {"RING", "LOAD"}, {"ADMIN", "STATUS"}, {"DEBUG", "STATS"}};
   }
 
-  tl::expected<Value, std::string> report(const std::string& node, const std::vector<Reply>& replies) const override {
+  std::expected<Value, std::string> report(const std::string& node, const std::vector<Reply>& replies) const override {
     for (const Reply& reply : replies) {
-      if (reply.kind != Reply::Kind::kArray) return tl::unexpected("expected an array, got " + describe(reply));
+      if (reply.kind != Reply::Kind::kArray) return std::unexpected("expected an array, got " + describe(reply));
     }
     const Reply &ring = replies[0], &load = replies[1], &status = replies[2], &stats = replies[3];
     Map sees, shares;
     for (const Reply& row : ring.elements) {
-      if (row.elements.size() < kRingRow) return tl::unexpected("expected a row of RING, got " + describe(row));
+      if (row.elements.size() < kRingRow) return std::unexpected("expected a row of RING, got " + describe(row));
       const std::string& peer = row.elements[0].text;
       sees.emplace_back(peer, row.elements[2].text);
       shares.emplace_back(peer, std::strtod(row.elements[4].text.c_str(), nullptr));
@@ -141,14 +141,14 @@ class DynamoInspector : public Inspector {
 
   Request ranges_request() const override { return {"RING", "TABLE"}; }
 
-  tl::expected<Value, std::string> ranges(const Reply& reply) const override {
+  std::expected<Value, std::string> ranges(const Reply& reply) const override {
     List ranges;
     for (size_t i = 1; i < reply.elements.size(); ++i) {  // element 0 is the table's version
       const std::vector<Reply>& row = reply.elements[i].elements;
-      if (row.size() < kTableRow) return tl::unexpected("expected a row of RING TABLE, got " + describe(reply));
+      if (row.size() < kTableRow) return std::unexpected("expected a row of RING TABLE, got " + describe(reply));
       ranges.emplace_back(List{number(row[0].text), number(row[1].text), row[2].text});
     }
-    if (ranges.empty()) return tl::unexpected("expected a routing table, got " + describe(reply));
+    if (ranges.empty()) return std::unexpected("expected a routing table, got " + describe(reply));
     return Map{{"slots", kSlots}, {"ranges", std::move(ranges)}};
   }
 

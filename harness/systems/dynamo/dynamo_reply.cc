@@ -97,7 +97,7 @@ Parsed<Versions> parse_versions(const Reply& reply) {
   Versions versions;
   if (reply.elements[0].kind != Kind::kNull) {
     Parsed<std::string> context = parse_context(reply.elements[0]);
-    if (!context) return tl::unexpected(context.error());
+    if (!context) return std::unexpected(context.error());
     versions.context = std::move(*context);
   }
   for (size_t i = 1; i < reply.elements.size(); ++i) {
@@ -117,13 +117,13 @@ Parsed<Value> parse_cart(const Reply& reply) {
       return expected_but("[item, quantity, [tag, quantity …]]", line);
     }
     const Parsed<int64_t> quantity = parse_integer(line.elements[1]);
-    if (!quantity) return tl::unexpected(quantity.error());
+    if (!quantity) return std::unexpected(quantity.error());
     Map tags;
     const std::vector<Reply>& pairs = line.elements[2].elements;
     tags.reserve(pairs.size() / 2);
     for (size_t i = 0; i < pairs.size(); i += 2) {
       const Parsed<int64_t> tagged = parse_integer(pairs[i + 1]);
-      if (!tagged) return tl::unexpected(tagged.error());
+      if (!tagged) return std::unexpected(tagged.error());
       tags.emplace_back(pairs[i].text, *tagged);
     }
     Map entry;
@@ -144,7 +144,7 @@ Parsed<Value> parse_set(const Reply& reply) {
       return expected_but("[member, [tag …]]", line);
     }
     Parsed<List> tags = parse_tags(line.elements[1]);
-    if (!tags) return tl::unexpected(tags.error());
+    if (!tags) return std::unexpected(tags.error());
     set.push_back(Map{{"member", line.elements[0].text}, {"tags", std::move(*tags)}});
   }
   return Value(std::move(set));

@@ -2,8 +2,8 @@
 // expected and what came.
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/value.h"

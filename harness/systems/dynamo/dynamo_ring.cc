@@ -52,7 +52,7 @@ Checked check_ring(const ClusterSettings& settings, int nodes) {
   const std::string& ring = settings.dynamo.ring;
   if (ring.empty()) return {};
   if (auto known = check_word("ring", ring.substr(0, ring.find(':')), {"tokens", "equal"}); !known) return known;
-  if (const auto kind = node::RingKind::parse(ring); !kind) return tl::unexpected(kind.error());
+  if (const auto kind = node::RingKind::parse(ring); !kind) return std::unexpected(kind.error());
   std::vector<std::string> members;
   for (int i = 1; i <= nodes; ++i) members.push_back("n" + std::to_string(i));
   node::Options options = ring_options(settings, members);

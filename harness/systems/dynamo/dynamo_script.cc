@@ -163,7 +163,7 @@ class SegregatedCartRead : public RetryingScript {
     }
     refusals_ = 0;
     Parsed<Answer> answer = parse_answer(reply);
-    Parsed<Value> lines = answer ? parse_cart(*answer->reply) : tl::unexpected(answer.error());
+    Parsed<Value> lines = answer ? parse_cart(*answer->reply) : std::unexpected(answer.error());
     if (!lines) return closed(attempts_.refused("unexpected reply: " + lines.error(), false));
     cart_.insert(cart_.end(), lines->list().begin(), lines->list().end());
     note(answer->fields);
@@ -193,13 +193,13 @@ class SegregatedCartRead : public RetryingScript {
 
 Parsed<Value> read_added(const Operation& operation, const Reply& reply) {
   const std::string& tag = operation.value["tag"].string();
-  if (reply.text != tag) return tl::unexpected(fmt::format("expected tag \"{}\", got {}", tag, describe(reply)));
+  if (reply.text != tag) return std::unexpected(fmt::format("expected tag \"{}\", got {}", tag, describe(reply)));
   return operation.value;
 }
 
 Parsed<Value> read_removed(const Operation& operation, const Reply& reply) {
   Parsed<List> tags = parse_tags(reply);
-  if (!tags) return tl::unexpected(tags.error());
+  if (!tags) return std::unexpected(tags.error());
   return Value(Map{{"item", operation.value["item"]}, {"removed", std::move(*tags)}});
 }
 
@@ -209,7 +209,7 @@ Parsed<Value> read_cart(const Operation& /*operation*/, const Reply& reply) { re
 // is, but that is just one replica's view, and so unreliable.
 Parsed<Value> read_any_integer(const Operation& operation, const Reply& reply) {
   const Parsed<int64_t> added = parse_integer(reply);
-  if (!added) return tl::unexpected(added.error());
+  if (!added) return std::unexpected(added.error());
   return operation.value;
 }
 
@@ -217,7 +217,7 @@ Parsed<Value> read_any_integer(const Operation& operation, const Reply& reply) {
 // exactly the adds that the client has observed. Without one, it may remove any adds that the node has.
 Parsed<Value> read_member_removed(const Operation& operation, const Reply& reply) {
   const Parsed<int64_t> removed = parse_integer(reply);
-  if (!removed) return tl::unexpected(removed.error());
+  if (!removed) return std::unexpected(removed.error());
   Value value = operation.value;
   if (operation.has_observed) value.set("removed", List(operation.observed.begin(), operation.observed.end()));
   return value;
@@ -227,25 +227,25 @@ Parsed<Value> read_set(const Operation& /*operation*/, const Reply& reply) { ret
 
 Parsed<Value> read_counter(const Operation& /*operation*/, const Reply& reply) {
   const Parsed<int64_t> value = parse_integer(reply);
-  if (!value) return tl::unexpected(value.error());
+  if (!value) return std::unexpected(value.error());
   return Value(*value);
 }
 
 Parsed<Value> read_register(const Operation& operation, const Reply& reply) {
   Parsed<Versions> versions = parse_versions(reply);
-  if (!versions) return tl::unexpected(versions.error());
+  if (!versions) return std::unexpected(versions.error());
   return Padding(operation.padding).removed(std::move(versions->siblings));
 }
 
 // Reads the reply to GET, which is the value, or none if the key has no value.
 Parsed<Value> read_value(const Operation& operation, const Reply& reply) {
   if (reply.kind == Reply::Kind::kNull) return Value(List{});
-  if (reply.kind != Reply::Kind::kString) return tl::unexpected("expected a string or null, got " + describe(reply));
+  if (reply.kind != Reply::Kind::kString) return std::unexpected("expected a string or null, got " + describe(reply));
   return Padding(operation.padding).removed(List{reply.text});
 }
 
 Parsed<Value> read_stored(const Operation& operation, const Reply& reply) {
-  if (reply.kind != Reply::Kind::kStatus) return tl::unexpected("expected status OK, got " + describe(reply));
+  if (reply.kind != Reply::Kind::kStatus) return std::unexpected("expected status OK, got " + describe(reply));
   return operation.value;
 }
 

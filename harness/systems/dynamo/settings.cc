@@ -141,8 +141,8 @@ std::vector<FlagRow<DynamoSettings>> repair_flags() {
 // Checks that --plain and --lin are used only with registers. Neither supports any other data type.
 Checked check_one_value(const ClusterSettings& cluster, DataType data) {
   if (!cluster.one_value() || data == DataType::kRegister) return {};
-  return tl::unexpected(fmt::format("{} applies only to registers, but the workload is {}: use --workload register",
-                                    cluster.linearizable() ? "mode lin" : "--plain", name_of(data)));
+  return std::unexpected(fmt::format("{} applies only to registers, but the workload is {}: use --workload register",
+                                     cluster.linearizable() ? "mode lin" : "--plain", name_of(data)));
 }
 
 Checked check_experiment(const ClusterSettings& cluster) {
@@ -150,7 +150,7 @@ Checked check_experiment(const ClusterSettings& cluster) {
   if (own.experiment.empty()) return {};
   if (auto known = check_word("experiment", own.experiment, {"non-expanding"}); !known) return known;
   if (cluster.mode() == Mode::kStrict && !own.hints && !own.anti_entropy) return {};
-  return tl::unexpected(
+  return std::unexpected(
       std::string("experiment non-expanding needs --strict, --no-hints and --no-anti-entropy: otherwise repairs hide "
                   "the staleness that it measures"));
 }
@@ -162,7 +162,7 @@ Checked check_library(const std::string& path) {
   if (!library) return errno_error("--plugin " + path);
   std::string magic(SELFMAG, '\0');
   if (library.read(magic.data(), SELFMAG) && magic == ELFMAG) return {};
-  return tl::unexpected(fmt::format("--plugin {} is not a shared library: `harness lab check` compiles one", path));
+  return std::unexpected(fmt::format("--plugin {} is not a shared library: `harness lab check` compiles one", path));
 }
 
 }  // namespace
@@ -189,7 +189,7 @@ Checked check_dynamo_faults(const ClusterSettings& cluster, std::vector<std::str
   const bool in_memory = !cluster.survives_kill();
   const bool loses_disks = any(&Nemesis::loses_disks) || (in_memory && any(&Nemesis::kills));
   if (loses_disks && !cluster.dynamo.anti_entropy) {
-    return tl::unexpected(
+    return std::unexpected(
         std::string("these nemeses wipe disks, and without anti-entropy the lost data is never restored, so there is "
                     "no guarantee to check"));
   }
@@ -198,7 +198,7 @@ Checked check_dynamo_faults(const ClusterSettings& cluster, std::vector<std::str
   const bool kills_many = in_memory && !kill_targets.empty() && kill_targets != "one";
   if (any(&Nemesis::changes_members) &&
       (any(&Nemesis::loses_too_many) || kills_many || (loses_disks && cluster.replicas < 3))) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("the cluster may shrink to {} members, and these nemeses could then wipe a majority of the disks "
                     "that store the membership, so there is no guarantee to check",
                     cluster.replicas));
@@ -206,7 +206,7 @@ Checked check_dynamo_faults(const ClusterSettings& cluster, std::vector<std::str
   // With an explicit --kill the user accepts data loss, so the check below ignores the kill nemesis.
   if (!kill_targets.empty()) std::erase(nemeses, "kill");
   if (in_memory && any(&Nemesis::kills) && cluster.write_quorum < 2) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("with in-memory storage, a killed node loses its data, and with write_quorum {} that may be the "
                     "only copy: use storage lmdb or a write_quorum of 2, or choose the nodes with --kill",
                     cluster.write_quorum));

@@ -11,7 +11,7 @@
 
 namespace harness {
 
-tl::expected<ClientChannel, std::string> ClientChannel::open(Fd socket) {
+std::expected<ClientChannel, std::string> ClientChannel::open(Fd socket) {
   Fd same(fcntl(socket.get(), F_DUPFD_CLOEXEC, 0));  // epoll takes a descriptor only once
   ClientChannel channel(std::move(socket), std::move(same));
   channel.order_ = Fd(epoll_create1(EPOLL_CLOEXEC));

@@ -2,8 +2,8 @@
 // belong to. The channel therefore tells which lines the program wrote before it had read the latest request.
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/base/line_channel.h"
@@ -18,7 +18,7 @@ class ClientChannel : public LineChannel {
   };
 
   using LineChannel::LineChannel;
-  static tl::expected<ClientChannel, std::string> open(Fd socket);
+  static std::expected<ClientChannel, std::string> open(Fd socket);
 
   // Returns the lines that have arrived, without waiting.
   std::vector<Line> receive();

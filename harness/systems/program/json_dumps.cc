@@ -17,14 +17,14 @@ class JsonDumps : public Dumps {
   Parsed<std::string> read_page(const Reply& reply, DumpReader& /*reader*/, checkers::Dump& dump) const override {
     const Value answer = checkers::parse_json(reply.text).value_or(Value());
     if (answer["type"].string() != "ok" || !answer["value"].is_map())
-      return tl::unexpected("expected \"ok\" with an object of all keys, got " + beginning_of(reply.text));
+      return std::unexpected("expected \"ok\" with an object of all keys, got " + beginning_of(reply.text));
     for (const auto& [key, held] : answer["value"].map()) {
       for (const checkers::DataKind kind : checkers::all_kinds()) {
         const auto read_held = workloads::usage_of(kind).held;
         const std::string name(workloads::name_of(kind));
         if (read_held == nullptr || (!key.starts_with(name + ":") && !key.starts_with("{" + name))) continue;
-        Parsed<List> versions = read_held(held).map(checkers::versions_shown);
-        if (!versions) return tl::unexpected(beginning_of(key) + ": " + versions.error());
+        Parsed<List> versions = read_held(held).transform(checkers::versions_shown);
+        if (!versions) return std::unexpected(beginning_of(key) + ": " + versions.error());
         dump.records.push_back({key, std::move(*versions), "", ""});
       }
     }

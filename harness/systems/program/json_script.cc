@@ -92,13 +92,14 @@ class JsonScript : public RetryingScript {
   Parsed<Completion> succeeded(const Value& value) const {
     const workloads::OperationForm& form = workloads::form_of(operation_);
     if (form.answer == nullptr) {
-      return (form.remark != nullptr ? form.remark(value) : Value()).map([this](Value fields) {
+      return (form.remark != nullptr ? form.remark(value) : Value()).transform([this](Value fields) {
         return Completion{EventType::kOk, operation_.value, std::move(fields)};
       });
     }
-    return (context_ ? usage_of(operation_.kind).held(value) : form.answer(operation_, value)).map([](Value read) {
-      return Completion{EventType::kOk, std::move(read), {}};
-    });
+    return (context_ ? usage_of(operation_.kind).held(value) : form.answer(operation_, value))
+        .transform([](Value read) {
+          return Completion{EventType::kOk, std::move(read), {}};
+        });
   }
   void describe_failure(Completion& failed) const override { failed.value = operation_.value; }
 

@@ -121,19 +121,20 @@ class Maelstrom : public System {
   }
 
  private:
-  tl::expected<void, std::string> check_settings(const ClusterSettings& settings, DataType data,
-                                                 int /*nodes*/) const override {
+  std::expected<void, std::string> check_settings(const ClusterSettings& settings, DataType data,
+                                                  int /*nodes*/) const override {
     if (usage_of(data).has_tags && settings.one_value())
-      return tl::unexpected(std::string("a cart cannot be checked as linearizable or as a single value: use --strict"));
+      return std::unexpected(
+          std::string("a cart cannot be checked as linearizable or as a single value: use --strict"));
     if (settings.program.empty()) return {};  // settings_of() reports the missing --bin
     const std::string program = path_of_node(settings.program.front());
     if (::access(program.c_str(), X_OK) != 0 && errno != ENOENT) {
       const char* hint = errno == EACCES ? " (chmod +x?)" : "";
-      return tl::unexpected(errno_text("--bin " + program) + hint);
+      return std::unexpected(errno_text("--bin " + program) + hint);
     }
     if (std::error_code ignored; std::filesystem::is_regular_file(program, ignored)) return {};
-    return tl::unexpected(fmt::format("--bin {}: there is no such program{}", program,
-                                      program.find('/') == std::string::npos ? ", here or on PATH" : ""));
+    return std::unexpected(fmt::format("--bin {}: there is no such program{}", program,
+                                       program.find('/') == std::string::npos ? ", here or on PATH" : ""));
   }
 };
 

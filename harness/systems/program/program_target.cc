@@ -20,29 +20,29 @@
 namespace harness {
 namespace {
 
-using Status = tl::expected<void, std::string>;
+using Status = std::expected<void, std::string>;
 using Words = std::vector<std::string>;
 using Protocol = Requests::Protocol;
 
 // Resolves the program `name` as a shell would in the working directory `folder`. A name that contains a {placeholder}
 // is returned unchanged.
-tl::expected<std::string, std::string> find_program_of(const std::filesystem::path& folder, const std::string& name) {
+std::expected<std::string, std::string> find_program_of(const std::filesystem::path& folder, const std::string& name) {
   if (name.find('{') != std::string::npos) return name;
   std::string path = name.find('/') != std::string::npos ? (folder / name).string() : find_program(name);
-  if (path.empty()) return tl::unexpected(name + " is not on PATH");
-  if (::access(path.c_str(), X_OK) != 0) return tl::unexpected(path + " is not an executable program");
+  if (path.empty()) return std::unexpected(name + " is not on PATH");
+  if (::access(path.c_str(), X_OK) != 0) return std::unexpected(path + " is not an executable program");
   return path;
 }
 
 // Returns a command prefix that makes a program appear to run as `user`, by means of a user namespace. Outside the
 // namespace, the program's files belong to whoever runs the harness. So the harness needs no privileges, and can delete
 // the files.
-tl::expected<Words, std::string> become_user(const std::string& user) {
+std::expected<Words, std::string> become_user(const std::string& user) {
   if (user.empty()) return Words{};
   const passwd* entry = ::getpwnam(user.c_str());
-  if (entry == nullptr) return tl::unexpected(fmt::format("there is no user {} on this machine", user));
+  if (entry == nullptr) return std::unexpected(fmt::format("there is no user {} on this machine", user));
   const std::string unshare = find_program("unshare");
-  if (unshare.empty()) return tl::unexpected(std::string("unshare is not on PATH: install the package util-linux"));
+  if (unshare.empty()) return std::unexpected(std::string("unshare is not on PATH: install the package util-linux"));
   return Words{unshare, "--user", fmt::format("--map-user={}", entry->pw_uid),
                fmt::format("--map-group={}", entry->pw_gid), "--"};
 }
@@ -248,7 +248,7 @@ class ProgramTarget : public System {
   Status check_settings(const ClusterSettings& settings, DataType data, int /*nodes*/) const override {
     const bool picks_one = rules_of(data).siblings && settings.declared.last_write_wins;
     if (!has_contexts(target_, data) || !(settings.one_value() || picks_one)) return {};
-    return tl::unexpected(fmt::format(
+    return std::unexpected(fmt::format(
         "{} keeps concurrent writes of a {} as siblings, so it cannot be checked as linearizable or as a single value",
         name(), name_of(data)));
   }
@@ -280,11 +280,11 @@ bool runs_in_image(const std::string& field, const TargetFile& target) {
 
 }  // namespace
 
-tl::expected<std::unique_ptr<System>, std::string> make_program_target(const std::filesystem::path& file) {
+std::expected<std::unique_ptr<System>, std::string> make_program_target(const std::filesystem::path& file) {
   auto target = read_target_file(file);
-  if (!target) return tl::unexpected(target.error());
+  if (!target) return std::unexpected(target.error());
   const auto bad = [&](const std::string& field, const std::string& why) {
-    return tl::unexpected(fmt::format("{}: line {}: {}: {}", file.string(), target->lines.at(field), field, why));
+    return std::unexpected(fmt::format("{}: line {}: {}: {}", file.string(), target->lines.at(field), field, why));
   };
   // Fill in the placeholders for a dummy host, so that mistakes are found before anything starts.
   const Placeholders host = node_placeholders(*target, target->settings, {Host{}}, {});

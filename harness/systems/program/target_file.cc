@@ -21,7 +21,7 @@ namespace {
 
 namespace fs = std::filesystem;
 using Words = std::vector<std::string>;
-using Problem = tl::unexpected<std::string>;
+using Problem = std::unexpected<std::string>;
 
 constexpr int kMostMemoryMb = 1 << 20;
 constexpr int kMaxOutageSeconds = 365 * 24 * 3600;
@@ -663,7 +663,7 @@ SingleNode TargetFile::settings_of(const std::string& node_name) const {
   return own;
 }
 
-tl::expected<TargetFile, std::string> read_target_file(const fs::path& file) {
+std::expected<TargetFile, std::string> read_target_file(const fs::path& file) {
   TargetFile target;
   target.file = fs::absolute(file);
   target.name = file.stem().string();
@@ -672,7 +672,7 @@ tl::expected<TargetFile, std::string> read_target_file(const fs::path& file) {
   return target;
 }
 
-tl::expected<Words, std::string> fill_in(const Words& command, const Placeholders& known) {
+std::expected<Words, std::string> fill_in(const Words& command, const Placeholders& known) {
   Words filled;
   for (const std::string& word : command) {
     std::string& out = filled.emplace_back();

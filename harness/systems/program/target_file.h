@@ -2,11 +2,11 @@
 // which program speaks to the nodes, and which consistency the store guarantees.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <map>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/systems/program/requests.h"
@@ -106,7 +106,7 @@ struct TargetFile {
 
 // Reads a target file, and checks that the programs and files it needs are installed. The error names the file, the
 // line, the field and what was expected.
-tl::expected<TargetFile, std::string> read_target_file(const std::filesystem::path& file);
+std::expected<TargetFile, std::string> read_target_file(const std::filesystem::path& file);
 
 // The placeholders, such as {NAME}, that a command line may use, with their values.
 struct Placeholders {
@@ -119,7 +119,7 @@ struct Placeholders {
 };
 inline constexpr std::string_view kVariablePrefix = "env:";  // {env:NAME} is a variable of the user's shell
 // Returns `command` with its placeholders filled in. {{ stands for {. The error names an unknown placeholder.
-tl::expected<std::vector<std::string>, std::string> fill_in(const std::vector<std::string>& command,
-                                                            const Placeholders& known);
+std::expected<std::vector<std::string>, std::string> fill_in(const std::vector<std::string>& command,
+                                                             const Placeholders& known);
 
 }  // namespace harness

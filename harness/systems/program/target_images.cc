@@ -53,42 +53,42 @@ bool is_told_its_port(const TargetFile& target) {
 
 }  // namespace
 
-tl::expected<TargetImages::Loaded, FieldError> TargetImages::load_one(const TargetFile& target,
-                                                                      const std::string& section,
-                                                                      const TargetImage& named) {
+std::expected<TargetImages::Loaded, FieldError> TargetImages::load_one(const TargetFile& target,
+                                                                       const std::string& section,
+                                                                       const TargetImage& named) {
   auto image = load_image(named.source, target.file.parent_path());
-  if (!image) return tl::unexpected(FieldError{section + ".image", image.error()});
+  if (!image) return std::unexpected(FieldError{section + ".image", image.error()});
   const bool file_names_user = section == "node" && !target.user.empty();
   const auto user = find_image_user(image->root, file_names_user ? target.user : image->user);
-  if (!user) return tl::unexpected(FieldError{file_names_user ? "user" : section + ".image", user.error()});
+  if (!user) return std::unexpected(FieldError{file_names_user ? "user" : section + ".image", user.error()});
   return Loaded{std::move(*image), *user};
 }
 
-tl::expected<TargetImages, FieldError> TargetImages::load(const TargetFile& target) {
+std::expected<TargetImages, FieldError> TargetImages::load(const TargetFile& target) {
   TargetImages images;
   images.target_ = target;
   if (!target.node_image.source.empty()) {
     auto loaded = load_one(target, "node", target.node_image);
-    if (!loaded) return tl::unexpected(loaded.error());
+    if (!loaded) return std::unexpected(loaded.error());
     images.node_ = std::move(*loaded);
-    if (auto error = images.complete_setup()) return tl::unexpected(*error);
+    if (auto error = images.complete_setup()) return std::unexpected(*error);
   }
   if (!target.client_image.source.empty()) {
     auto loaded = load_one(target, "client", target.client_image);
-    if (!loaded) return tl::unexpected(loaded.error());
+    if (!loaded) return std::unexpected(loaded.error());
     images.client_ = std::move(*loaded);
     images.setup_.of_clients = images.client_->image.root;
   }
-  if (auto error = images.find_programs()) return tl::unexpected(*error);
+  if (auto error = images.find_programs()) return std::unexpected(*error);
   return images;
 }
 
-tl::expected<ImageSetup::Node, std::string> TargetImages::setup_of(const std::string& node) const {
+std::expected<ImageSetup::Node, std::string> TargetImages::setup_of(const std::string& node) const {
   const Image& image = node_->image;
   const SingleNode own = target_.settings_of(node);
   const ContainerSettings& given = own.container;
   if (given.data.empty() && image.volumes.size() != 1) {
-    return tl::unexpected(fmt::format(
+    return std::unexpected(fmt::format(
         "the image declares {}, so say where the store keeps its files: data = \"/PATH\"",
         image.volumes.empty() ? "no volume" : fmt::format("the volumes {}", fmt::join(image.volumes, ", "))));
   }
@@ -99,14 +99,14 @@ tl::expected<ImageSetup::Node, std::string> TargetImages::setup_of(const std::st
   for (const auto& [path, source] : given.mounts) setup.mounts[resolved(path)] = source;
   for (const std::string& path : given.data.empty() ? image.volumes : given.data) {
     if (setup.mounts.contains(resolved(path)))
-      return tl::unexpected(fmt::format("{} is a data folder, so remove it from mounts", path));
+      return std::unexpected(fmt::format("{} is a data folder, so remove it from mounts", path));
     if (std::ranges::count(setup.data, resolved(path)) == 0) setup.data.push_back(resolved(path));
   }
   if (std::ranges::count(setup.data, "/") > 0 || setup.mounts.contains("/"))
-    return tl::unexpected(std::string("data and mounts must be folders in the image, and not its root"));
+    return std::unexpected(std::string("data and mounts must be folders in the image, and not its root"));
   setup.port = static_cast<uint16_t>(given.port == 0 && image.ports.size() == 1 ? image.ports.front() : given.port);
   if (setup.port == 0 && !is_told_its_port(target_)) {
-    return tl::unexpected(
+    return std::unexpected(
         fmt::format("the image exposes {}, so say where clients connect: port = NUMBER",
                     image.ports.empty() ? "no port" : fmt::format("the ports {}", fmt::join(image.ports, ", "))));
   }

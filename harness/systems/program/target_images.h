@@ -2,10 +2,10 @@
 // the command lines that run inside them.
 #pragma once
 
+#include <expected>
 #include <memory>
 #include <optional>
 #include <string>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/hosts/images/launcher.h"
@@ -24,7 +24,7 @@ class TargetImages {
   using Words = std::vector<std::string>;
 
   // Unpacks the images that `target` names, if it names any.
-  static tl::expected<TargetImages, FieldError> load(const TargetFile& target);
+  static std::expected<TargetImages, FieldError> load(const TargetFile& target);
 
   bool runs_nodes() const { return node_.has_value(); }
   bool runs_clients() const { return client_.has_value(); }
@@ -43,11 +43,11 @@ class TargetImages {
     Image image;
     ImageUser user;
   };
-  static tl::expected<Loaded, FieldError> load_one(const TargetFile& target, const std::string& section,
-                                                   const TargetImage& named);
+  static std::expected<Loaded, FieldError> load_one(const TargetFile& target, const std::string& section,
+                                                    const TargetImage& named);
   ImageLaunch launch_in(const Loaded& loaded, const Words& command) const;
   ImageLaunch launch_on(const Host& host, const Words& command, const Words& environment) const;
-  tl::expected<ImageSetup::Node, std::string> setup_of(const std::string& node) const;
+  std::expected<ImageSetup::Node, std::string> setup_of(const std::string& node) const;
   std::optional<FieldError> complete_setup();
   std::optional<FieldError> find_programs() const;
 

@@ -129,9 +129,9 @@ std::string Fields::error() {
   return error_;
 }
 
-tl::expected<void, std::string> read_toml(const std::filesystem::path& file,
-                                          const std::function<std::string(const toml::table&)>& read) {
-  const auto bad = [&file](std::string_view why) { return tl::unexpected(fmt::format("{}: {}", file.string(), why)); };
+std::expected<void, std::string> read_toml(const std::filesystem::path& file,
+                                           const std::function<std::string(const toml::table&)>& read) {
+  const auto bad = [&file](std::string_view why) { return std::unexpected(fmt::format("{}: {}", file.string(), why)); };
   std::ifstream in(file, std::ios::binary);
   in.peek();
   if (!in.is_open() || in.bad()) return bad("cannot be read: " + std::generic_category().message(errno));

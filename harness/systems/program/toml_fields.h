@@ -4,11 +4,11 @@
 #include <toml++/toml.h>
 
 #include <chrono>
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 namespace harness {
@@ -59,7 +59,7 @@ class Fields {
 
 // Parses a TOML file and passes its table to `read`, which returns what is wrong with the file, or nothing. The error
 // names the file.
-tl::expected<void, std::string> read_toml(const std::filesystem::path& file,
-                                          const std::function<std::string(const toml::table&)>& read);
+std::expected<void, std::string> read_toml(const std::filesystem::path& file,
+                                           const std::function<std::string(const toml::table&)>& read);
 
 }  // namespace harness

@@ -47,12 +47,12 @@ class Redis : public System {
   }
 
  private:
-  tl::expected<void, std::string> check_settings(const ClusterSettings& settings, DataType /*data*/,
-                                                 int nodes) const override {
+  std::expected<void, std::string> check_settings(const ClusterSettings& settings, DataType /*data*/,
+                                                  int nodes) const override {
     if (nodes != 1)
-      return tl::unexpected(fmt::format("nodes {}: the target redis always runs a single redis-server", nodes));
+      return std::unexpected(fmt::format("nodes {}: the target redis always runs a single redis-server", nodes));
     if (settings.mode() != Mode::kSloppy) return {};
-    return tl::unexpected(std::string("--sloppy has no effect: a single redis-server is linearizable"));
+    return std::unexpected(std::string("--sloppy has no effect: a single redis-server is linearizable"));
   }
 
   std::filesystem::path redis_server_;

@@ -18,27 +18,27 @@ using workloads::Operation;
 // Parses the reply to a read of a register. A register that was never written has no value.
 Parsed<Value> redis_register(const Reply& reply) {
   if (reply.kind == Reply::Kind::kNull) return Value(List{});
-  if (reply.kind != Reply::Kind::kString) return tl::unexpected("expected a string or null, got " + describe(reply));
+  if (reply.kind != Reply::Kind::kString) return std::unexpected("expected a string or null, got " + describe(reply));
   return Value(List{reply.text});
 }
 
 Parsed<Value> redis_number(const Reply& reply) {
   if (reply.kind == Reply::Kind::kNull) return Value(int64_t{0});
   const Parsed<int64_t> value = parse_integer(reply);
-  if (!value) return tl::unexpected(value.error());
+  if (!value) return std::unexpected(value.error());
   return Value(*value);
 }
 
 Parsed<Value> read_done(const Reply& reply) {
-  if (reply.kind != Reply::Kind::kStatus) return tl::unexpected("expected status OK, got " + describe(reply));
+  if (reply.kind != Reply::Kind::kStatus) return std::unexpected("expected status OK, got " + describe(reply));
   return Value();
 }
 
 Parsed<Value> read_members(const Reply& reply) {
-  if (reply.kind != Reply::Kind::kArray) return tl::unexpected("expected an array of members, got " + describe(reply));
+  if (reply.kind != Reply::Kind::kArray) return std::unexpected("expected an array of members, got " + describe(reply));
   List members;
   for (const Reply& member : reply.elements) {
-    if (member.kind != Reply::Kind::kString) return tl::unexpected("expected a member, got " + describe(member));
+    if (member.kind != Reply::Kind::kString) return std::unexpected("expected a member, got " + describe(member));
     members.emplace_back(Map{{"member", member.text}});
   }
   return Value(std::move(members));

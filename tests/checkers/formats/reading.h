@@ -8,7 +8,7 @@
 
 namespace checkers {
 
-inline tl::expected<History, ReadError> read(const std::string& text) {
+inline std::expected<History, ReadError> read(const std::string& text) {
   std::istringstream in(text);
   return read_history(in);
 }

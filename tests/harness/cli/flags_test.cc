@@ -137,9 +137,9 @@ struct Outcome {
   bool operator==(const Outcome&) const = default;
 };
 
-tl::expected<Outcome, std::string> outcome_of_search(const std::vector<std::string>& arguments) {
+std::expected<Outcome, std::string> outcome_of_search(const std::vector<std::string>& arguments) {
   const auto setup = fuzz_setup_of(arguments);
-  if (!setup) return tl::unexpected(setup.error());
+  if (!setup) return std::unexpected(setup.error());
   const SwarmFrame& frame = setup->settings.frame;
   Outcome outcome{frame.flags, setup->notes};
   outcome.settings.insert({{"bin", command_of(frame.program)},
@@ -153,23 +153,23 @@ tl::expected<Outcome, std::string> outcome_of_search(const std::vector<std::stri
   return outcome;
 }
 
-tl::expected<Outcome, std::string> outcome_of(const Command& command, const std::string& line) {
+std::expected<Outcome, std::string> outcome_of(const Command& command, const std::string& line) {
   if (command.set == kOfSeeds) return outcome_of_search(words_of(line));
   CLI::App app("", command.name);
   TypedFlags typed;
   add_flags(app, command.set, typed);
   if (auto parsed = parse_arguments(app, in_own_spelling(app, words_of(line))); !parsed)
-    return tl::unexpected(parsed.error());
+    return std::unexpected(parsed.error());
   typed.emplace("seed", "1");
   Outcome outcome;
   if (command.set == kOfTest) {
     const auto test = test_as_run(typed);
-    if (!test) return tl::unexpected(test.error());
+    if (!test) return std::unexpected(test.error());
     typed = test->flags;
     for (const auto& [flag, why] : test->ignored) outcome.notes.push_back(why);
   }
   const auto settings = system_of(typed).and_then([&](const auto& system) { return settings_of(typed, *system); });
-  return settings.map([&outcome](const RunSettings& each) {
+  return settings.transform([&outcome](const RunSettings& each) {
     outcome.settings = as_typed(all_flags(each));
     return outcome;
   });

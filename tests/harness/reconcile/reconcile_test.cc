@@ -131,7 +131,7 @@ TEST(ReconcileCoverage, CountsConcurrentPairs) {
 class Overwriter : public Reconciler {
  public:
   Json describe() override { return nullptr; }
-  tl::expected<Answer, NoAnswer> ask(const Request& request) override {
+  std::expected<Answer, NoAnswer> ask(const Request& request) override {
     if (request.op == "merge") return Answer{.state = std::string(request.argument)};
     return node_->ask(request);
   }

@@ -106,7 +106,7 @@ class FakeDumps : public Dumps {
  public:
   Request page_request(const std::string& cursor) const override { return {"DUMP", cursor}; }
   Parsed<std::string> read_page(const Reply& reply, DumpReader& /*reader*/, checkers::Dump& dump) const override {
-    if (reply.kind == Reply::Kind::kError) return tl::unexpected(reply.text);
+    if (reply.kind == Reply::Kind::kError) return std::unexpected(reply.text);
     std::istringstream keys(reply.text);
     for (std::string key; std::getline(keys, key, ',');) {
       if (key.ends_with('!')) {  // marks a key that belongs to another node
@@ -156,7 +156,7 @@ nemesis::Applied FakeHosts::apply(const nemesis::FaultEvent& event) {
   std::string line(nemesis::to_string(event.action));
   for (const std::string& node : event.nodes) line += " " + node;
   log.push_back(line);
-  if (!failure.empty()) return tl::unexpected(failure);
+  if (!failure.empty()) return std::unexpected(failure);
   return measures[line];
 }
 

@@ -24,7 +24,7 @@ class ForeignStore : public testing::TestWithParam<std::string> {
     store_ = std::move(*made);
   }
 
-  tl::expected<RunSettings, std::string> settings(TypedFlags flags) const {
+  std::expected<RunSettings, std::string> settings(TypedFlags flags) const {
     if (GetParam() == "maelstrom") flags["bin"] = "/bin/true";
     return settings_of(flags, *store_);
   }

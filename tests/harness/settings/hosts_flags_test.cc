@@ -14,7 +14,7 @@ namespace {
 class HostsFlags : public testing::Test {
  protected:
   HostsFlags() { std::ofstream(file_) << "a\nb\nc\nd\n"; }
-  tl::expected<RunSettings, std::string> read(const TypedFlags& typed) const { return settings_of(typed, *system_); }
+  std::expected<RunSettings, std::string> read(const TypedFlags& typed) const { return settings_of(typed, *system_); }
 
   const Scratch scratch_{"hosts-flags"};
   const std::string file_ = scratch_.path() / "hosts";

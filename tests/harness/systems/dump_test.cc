@@ -17,10 +17,10 @@ using checkers::Value;
 std::unique_ptr<System> dynamo() { return std::move(make_system("dynamo", "/bin/sh").value()); }
 
 // Parses a dump that has one record or hint.
-tl::expected<checkers::Record, std::string> parse_record(const std::string& json) {
+std::expected<checkers::Record, std::string> parse_record(const std::string& json) {
   DumpReader reader;
   checkers::Dump dump;
-  if (auto added = reader.add(json, dump); !added) return tl::unexpected(added.error());
+  if (auto added = reader.add(json, dump); !added) return std::unexpected(added.error());
   EXPECT_EQ(dump.records.size() + dump.hints.size(), 1u);
   return dump.records.empty() ? dump.hints.at(0) : dump.records.at(0);
 }

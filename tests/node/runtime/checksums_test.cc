@@ -16,7 +16,7 @@ class MapStorage : public Storage {
  public:
   MapStorage(Items& items, int commits) : items_(items), commits_left_(commits) {}
 
-  tl::expected<void, std::string> read(const Take& take) override {
+  std::expected<void, std::string> read(const Take& take) override {
     for (const Table table : kReadingOrder) {
       for (const auto& [where, value] : items_) {
         if (where.first == table) take({table, where.second, value});
@@ -24,8 +24,8 @@ class MapStorage : public Storage {
     }
     return {};
   }
-  tl::expected<void, std::string> commit(const std::vector<Persist>& batch) override {
-    if (commits_left_-- == 0) return tl::unexpected(std::string("killed"));
+  std::expected<void, std::string> commit(const std::vector<Persist>& batch) override {
+    if (commits_left_-- == 0) return std::unexpected(std::string("killed"));
     for (const Persist& item : batch) items_[{item.table, item.key}] = item.value.value_or("");
     return {};
   }
@@ -37,8 +37,8 @@ class MapStorage : public Storage {
 };
 
 // What a start finds. A damaged item has the value "damaged".
-tl::expected<Items, std::string> start_on(Items& stored, int commits = -1) {
-  return load_all(*with_checksums(std::make_unique<MapStorage>(stored, commits))).map([](const auto& image) {
+std::expected<Items, std::string> start_on(Items& stored, int commits = -1) {
+  return load_all(*with_checksums(std::make_unique<MapStorage>(stored, commits))).transform([](const auto& image) {
     Items found;
     for (const StoredItem& item : image) found[{item.table, item.key}] = item.damaged ? "damaged" : item.value;
     return found;

@@ -8,7 +8,7 @@
 namespace node {
 namespace {
 
-tl::expected<std::variant<CommandLine, HelpAsked>, std::string> parse(std::vector<const char*> arguments) {
+std::expected<std::variant<CommandLine, HelpAsked>, std::string> parse(std::vector<const char*> arguments) {
   arguments.insert(arguments.begin(), "dynamo-node");
   return parse_command_line(static_cast<int>(arguments.size()), arguments.data());
 }

@@ -21,8 +21,8 @@ class ConfigFile : public testing::Test {
  protected:
   ~ConfigFile() override { std::remove(path_.c_str()); }
 
-  tl::expected<std::variant<CommandLine, HelpAsked>, std::string> parse(const std::string& text,
-                                                                        std::vector<const char*> arguments = {}) {
+  std::expected<std::variant<CommandLine, HelpAsked>, std::string> parse(const std::string& text,
+                                                                         std::vector<const char*> arguments = {}) {
     std::ofstream(path_, std::ios::binary) << text;
     arguments.insert(arguments.begin(), {"dynamo-node", "--config", path_.c_str()});
     return parse_command_line(static_cast<int>(arguments.size()), arguments.data());

@@ -1,8 +1,8 @@
 // Loads, in one call, everything that a storage holds.
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <utility>
 #include <vector>
 
@@ -10,10 +10,10 @@
 
 namespace node {
 
-inline tl::expected<std::vector<StoredItem>, std::string> load_all(Storage& storage) {
+inline std::expected<std::vector<StoredItem>, std::string> load_all(Storage& storage) {
   std::vector<StoredItem> items;
   auto done = storage.read([&](StoredItem item) { items.push_back(std::move(item)); });
-  if (!done) return tl::unexpected(done.error());
+  if (!done) return std::unexpected(done.error());
   return items;
 }
 

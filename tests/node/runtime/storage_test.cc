@@ -44,12 +44,12 @@ struct Disk {
 class FakeStorage : public Storage {
  public:
   explicit FakeStorage(Disk& disk) : disk_(disk) {}
-  tl::expected<void, std::string> read(const Take&) override { return {}; }
-  tl::expected<void, std::string> commit(const std::vector<Persist>& batch) override {
+  std::expected<void, std::string> read(const Take&) override { return {}; }
+  std::expected<void, std::string> commit(const std::vector<Persist>& batch) override {
     std::unique_lock lock(disk_.mutex);
     disk_.commits.push_back(batch.size());
     disk_.changed.wait(lock, [this] { return !disk_.stuck; });
-    if (!disk_.broken.empty()) return tl::unexpected(disk_.broken);
+    if (!disk_.broken.empty()) return std::unexpected(disk_.broken);
     return {};
   }
   std::string describe() const override { return "fake disk"; }
@@ -128,12 +128,12 @@ TEST(StorageThread, AFailureWhileStoppingStillEndsWith75) {
 class Numbers : public Storage {
  public:
   explicit Numbers(int count, std::string failure = "") : count_(count), failure_(std::move(failure)) {}
-  tl::expected<void, std::string> read(const Take& take) override {
+  std::expected<void, std::string> read(const Take& take) override {
     for (int i = 0; i < count_; ++i) take({Table::kRecords, std::to_string(i), "v"});
-    if (!failure_.empty()) return tl::unexpected(failure_);
+    if (!failure_.empty()) return std::unexpected(failure_);
     return {};
   }
-  tl::expected<void, std::string> commit(const std::vector<Persist>&) override { return {}; }
+  std::expected<void, std::string> commit(const std::vector<Persist>&) override { return {}; }
   std::string describe() const override { return "numbers"; }
 
  private:
@@ -208,7 +208,7 @@ class Home {
  public:
   virtual ~Home() = default;
   virtual void set_version(char digit) = 0;  // overwrites the stored format version
-  virtual tl::expected<std::unique_ptr<Storage>, std::string> open() = 0;
+  virtual std::expected<std::unique_ptr<Storage>, std::string> open() = 0;
   virtual std::string in_use() const = 0;  // the error that a second node gets when it opens the same storage
 };
 
@@ -220,7 +220,7 @@ class LmdbHome : public Home {
     directory_ = pattern;
   }
   ~LmdbHome() override { std::filesystem::remove_all(directory_); }
-  tl::expected<std::unique_ptr<Storage>, std::string> open() override {
+  std::expected<std::unique_ptr<Storage>, std::string> open() override {
     return open_lmdb_storage({.directory = directory_});
   }
   void set_version(char digit) override {
@@ -243,7 +243,7 @@ class LmdbHome : public Home {
 
 class RedisHome : public Home {
  public:
-  tl::expected<std::unique_ptr<Storage>, std::string> open() override {
+  std::expected<std::unique_ptr<Storage>, std::string> open() override {
     return open_redis_storage({.address = server_.address(), .name = "n1"});
   }
   void set_version(char digit) override { server_.ask(std::string("SET dynamo:version ") + digit); }
@@ -350,7 +350,7 @@ class LmdbTest : public testing::Test {
   }
   void TearDown() override { std::filesystem::remove_all(directory_); }
 
-  tl::expected<std::unique_ptr<Storage>, std::string> open(size_t map_bytes = size_t{64} << 30) {
+  std::expected<std::unique_ptr<Storage>, std::string> open(size_t map_bytes = size_t{64} << 30) {
     return open_lmdb_storage({.directory = directory_, .map_bytes = map_bytes});
   }
   std::string contents() {

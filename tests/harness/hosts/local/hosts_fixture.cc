@@ -101,13 +101,13 @@ Parrots::Parrots(LocalHosts::Way way, int count, const std::filesystem::path& di
 }
 
 Status Parrots::apply(Action action, std::vector<std::string> nodes) {
-  return hosts_->apply_to(action, std::move(nodes)).map([this](const auto& measured) { measured_ = measured; });
+  return hosts_->apply_to(action, std::move(nodes)).transform([this](const auto& measured) { measured_ = measured; });
 }
 
 Status Parrots::cut(std::vector<nemesis::Cut> cuts) {
   nemesis::FaultEvent event = nemesis::event_of({}, cuts.empty() ? Action::kHeal : Action::kPartition);
   event.cuts = std::move(cuts);
-  return hosts_->apply(event).map([](const auto&) {});
+  return hosts_->apply(event).transform([](const auto&) {});
 }
 
 const Host& Parrots::host(const std::string& name) const {

@@ -19,7 +19,7 @@ namespace harness {
 namespace {
 
 // The run that `harness run --sim --schedule` makes of the schedule that a finding would keep.
-tl::expected<Played, std::string> replay_of(const RunSettings& drawn, const Played& played, const System& system) {
+std::expected<Played, std::string> replay_of(const RunSettings& drawn, const Played& played, const System& system) {
   const fake::Scratch scratch;
   const std::filesystem::path file = scratch.path() / "schedule.txt";
   nemesis::Schedule schedule = executed_schedule(drawn, played.history, played.faults);
@@ -31,7 +31,7 @@ tl::expected<Played, std::string> replay_of(const RunSettings& drawn, const Play
     typed[word.substr(0, equals)] = equals == std::string::npos ? "" : word.substr(equals + 1);
   }
   return settings_of(typed, system).and_then([&](const RunSettings& settings) {
-    return play(settings, system).map_error([](const RunError& error) { return error.message; });
+    return play(settings, system).transform_error([](const RunError& error) { return error.message; });
   });
 }
 

@@ -149,7 +149,7 @@ class SearchFiles : public testing::Test {
     "error":"full","found":[{"checker":"cart","anomaly":"lost","seeds":"18446744073709551603","rank":2,"problem":"p"}]})";
 
   // Parses the sample file kVersion1, with the substring `part` replaced by `replacement`.
-  tl::expected<SearchFile, std::string> read_with(const std::string& part, const std::string& replacement) {
+  std::expected<SearchFile, std::string> read_with(const std::string& part, const std::string& replacement) {
     std::string text = kVersion1;
     std::ofstream(path_) << text.replace(text.find(part), part.size(), replacement);
     return read_search_file(path_);

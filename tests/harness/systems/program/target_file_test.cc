@@ -17,7 +17,7 @@ class TargetFileTest : public testing::Test {
   TargetFileTest() : file_(fs::path(testing::TempDir()) / ("store-" + std::to_string(::getpid()) + ".toml")) {}
   ~TargetFileTest() override { fs::remove(file_); }
 
-  tl::expected<TargetFile, std::string> read(const std::string& text) const {
+  std::expected<TargetFile, std::string> read(const std::string& text) const {
     std::ofstream(file_, std::ios::binary) << text;
     return read_target_file(file_);
   }
