@@ -21,8 +21,8 @@ add_library(checkers STATIC
   counter/counter_interval.cc
   counter/counter_pairs.cc
   counter/traceable.cc
-  datatypes/kind_rules.cc
-  datatypes/recognition.cc
+  semantics/kind_rules.cc
+  semantics/recognition.cc
   kinds/all.cc
   findings/text.cc
   judge/shapes.cc
@@ -42,8 +42,8 @@ add_library(checkers STATIC
   linear/step_table.cc
   linear/table_model.cc
   linear/zones.cc
-  registers/deleted_values.cc
-  registers/register_history.cc
+  siblings/deleted_values.cc
+  siblings/register_history.cc
   sessions/causal.cc
   sessions/causal_order.cc
   sessions/causal_past.cc
@@ -142,16 +142,16 @@ warm_sources(checkers
   linear/search_finding.cc
   quiet/contents.cc
   quiet/quiet_writes.cc
-  quorum/quorum_cart.cc
-  quorum/quorum_counter.cc
-  quorum/overlap.cc
-  quorum/quorum_reads.cc
-  quorum/quorum_register.cc
-  reads/delta.cc
-  reads/register_reads.cc
-  reads/regular.cc
-  reads/staleness.cc
-  registers/siblings.cc
+  quorum_reads/quorum_cart.cc
+  quorum_reads/quorum_counter.cc
+  quorum_reads/overlap.cc
+  quorum_reads/quorum_reads.cc
+  quorum_reads/quorum_register.cc
+  staleness/delta.cc
+  staleness/register_reads.cc
+  staleness/regular.cc
+  staleness/staleness.cc
+  siblings/siblings.cc
   replicas/convergence.cc
   replicas/convergence_times.cc
   replicas/final_reads.cc
@@ -161,7 +161,7 @@ warm_sources(checkers
   transactions/account.cc
   transactions/models.cc
   transactions/proofs.cc)
-cold_sources(checkers findings/results.cc findings/stored.cc findings/verdict.cc datatypes/semantics.cc)
+cold_sources(checkers findings/results.cc findings/stored.cc findings/verdict.cc semantics/semantics.cc)
 target_link_libraries(checkers PUBLIC history_formats)
 # The tables of checkers and of kinds are object files of their own, so that a program can link different ones.
 set_source_files_properties(all.cc kinds/all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -16,11 +16,11 @@
 #include "checkers/judge/checker.h"
 #include "checkers/linear/checks.h"
 #include "checkers/quiet/quiet_writes.h"
-#include "checkers/quorum/checks.h"
-#include "checkers/reads/checks.h"
-#include "checkers/registers/checks.h"
+#include "checkers/quorum_reads/checks.h"
 #include "checkers/replicas/checks.h"
 #include "checkers/sessions/checks.h"
+#include "checkers/siblings/checks.h"
+#include "checkers/staleness/checks.h"
 #include "checkers/transactions/checks.h"
 
 namespace checkers {

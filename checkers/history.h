@@ -201,9 +201,8 @@ struct History {
   std::vector<Poll> polls;
   std::vector<Dump> dumps;
   std::vector<NodeExit> exits;
-  Nanos lateness{0};                     // the longest time by which one of the harness's own timers fired late
-  std::string withheld = {};             // what the simulated world denied a node under load: "n1 asked for IPv6"
-  bool null_reads_tell_nothing = false;  // unused and always false; kept so that third-party checkers compile
+  Nanos lateness{0};          // the longest time by which one of the harness's own timers fired late
+  std::string withheld = {};  // what the simulated world denied a node under load: "n1 asked for IPv6"
   // The original form of keys that are not strings (5, :x), indexed by the text in Event::key.
   std::map<std::string, Value> keys;
   std::vector<std::string> notes;  // warnings of the file reader, as sentences; they do not prevent checking

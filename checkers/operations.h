@@ -22,7 +22,7 @@ inline constexpr int64_t kNever = std::numeric_limits<int64_t>::max();
 
 enum class Outcome : uint8_t { kOk, kFail, kInfo };
 
-// The name of an operation (Event::f), decoded. What it does depends on the data type (datatypes/semantics.h).
+// The name of an operation (Event::f), decoded. What it does depends on the data type (semantics/semantics.h).
 // clang-format off
 enum class Op : uint8_t {
   kRead, kWrite, kCas, kAdd, kRemove, kAppend, kTxn, kGet, kPut, kDelete, kEnqueue, kDequeue, kDrain, kAcquire,

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-#include "checkers/datatypes/entries.h"
+#include "checkers/semantics/entries.h"
 #include "workloads/common.h"
 #include "workloads/key_log.h"
 #include "workloads/key_pool.h"

@@ -1,6 +1,6 @@
 // All that the harness knows of one kind of data: its operations, their words in schedules, how client programs are
 // asked and their answers read, and which settings apply. Each kind defines this beside its first workload. Other code
-// asks this object instead of asking which kind it has. checkers/datatypes/kind_rules.h is the other half.
+// asks this object instead of asking which kind it has. checkers/semantics/kind_rules.h is the other half.
 #pragma once
 
 #include <optional>

@@ -6,9 +6,9 @@
 
 #include "checkers/collections/checks.h"
 #include "checkers/common/looks.h"
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers {
 namespace {

@@ -10,9 +10,9 @@
 
 #include "checkers/base/spelling.h"
 #include "checkers/cluster/checks.h"
-#include "checkers/datatypes/register_writes.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
+#include "checkers/semantics/register_writes.h"
 
 namespace checkers {
 namespace {

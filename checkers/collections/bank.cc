@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "checkers/collections/checks.h"
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers {
 namespace {

@@ -15,8 +15,8 @@
 #include "checkers/collections/cart_tally.h"
 #include "checkers/collections/cart_words.h"
 #include "checkers/collections/checks.h"
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/replicas/replicas.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers {
 namespace {

@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/datatypes/entries.h"
 #include "checkers/numbering.h"
 #include "checkers/operations.h"
+#include "checkers/semantics/entries.h"
 
 namespace checkers {
 

@@ -5,7 +5,7 @@
 #include <cassert>
 
 #include "checkers/collections/cart_words.h"
-#include "checkers/datatypes/kind_rules.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers {
 namespace {

@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "checkers/datatypes/entries.h"
 #include "checkers/explain.h"
+#include "checkers/semantics/entries.h"
 
 namespace checkers {
 

@@ -9,10 +9,10 @@
 #include "checkers/collections/growing_set.h"
 #include "checkers/collections/removed_members.h"
 #include "checkers/common/seen_too_early.h"
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/explain.h"
 #include "checkers/formats/syntax/value_ids.h"
 #include "checkers/input.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/explain.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers {
 namespace {

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "checkers/datatypes/semantics.h"
 #include "checkers/findings/stored.h"
+#include "checkers/semantics/semantics.h"
 
 namespace checkers {
 

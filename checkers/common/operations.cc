@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <limits>
 
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/formats/events/jepsen_operation.h"
 #include "checkers/numbering.h"
+#include "checkers/semantics/kind_rules.h"
 #include "checkers/store_model.h"
 
 namespace checkers {

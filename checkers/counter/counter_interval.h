@@ -1,5 +1,5 @@
 // Checks the reads of a counter that is assumed to be linearizable, as in imported histories. The weaker guarantees of
-// the harness's own runs are checked in counter.cc and quorum/quorum_counter.cc.
+// the harness's own runs are checked in counter.cc and quorum_reads/quorum_counter.cc.
 //
 // Let S be the sum of the adds acknowledged before a read began. There are three tests, each stricter than the last:
 // - interval: the read is at least S plus all concurrent decrements, and at most S plus all concurrent increments.

@@ -9,8 +9,8 @@
 #include "checkers/common/clocks.h"
 #include "checkers/common/effects.h"
 #include "checkers/common/starved.h"
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/durability/tally.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers {
 namespace {

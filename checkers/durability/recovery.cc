@@ -11,10 +11,10 @@
 #include "checkers/common/looks.h"
 #include "checkers/common/members.h"
 #include "checkers/common/starved.h"
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/durability/key_ends.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers {
 namespace {

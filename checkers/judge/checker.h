@@ -15,7 +15,7 @@ namespace checkers {
 struct Checker {
   // The histories that a checker gets without being named.
   enum class Scope : uint8_t {
-    kOfKinds,   // those whose kind of data lists it (datatypes/kind_rules.h); if none does, it runs only by name
+    kOfKinds,   // those whose kind of data lists it (semantics/kind_rules.h); if none does, it runs only by name
     kEveryRun,  // it must then reach a verdict on every workload
     kEveryHistory,
   };

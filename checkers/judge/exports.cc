@@ -6,7 +6,7 @@
 
 #include "checkers/common/effects.h"
 #include "checkers/common/looks.h"
-#include "checkers/datatypes/kind_rules.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers {
 namespace {

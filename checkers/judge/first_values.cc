@@ -7,13 +7,13 @@
 #include <set>
 
 #include "checkers/base/spelling.h"
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/explain.h"
 #include "checkers/formats/syntax/edn.h"
 #include "checkers/formats/syntax/value_ids.h"
 #include "checkers/input.h"
 #include "checkers/linear/fields.h"
 #include "checkers/linear/key_value_call.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers {
 namespace {

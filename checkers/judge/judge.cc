@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/explain.h"
 #include "checkers/findings/stored.h"
 #include "checkers/judge/advice.h"
@@ -11,6 +10,7 @@
 #include "checkers/judge/doubts.h"
 #include "checkers/judge/draft.h"
 #include "checkers/judge/shapes.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers {
 namespace {

@@ -6,13 +6,13 @@
 #include <iterator>
 
 #include "checkers/common/effects.h"
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/durability/durability.h"
 #include "checkers/durability/recovery.h"
 #include "checkers/explain.h"
 #include "checkers/judge/checker.h"
 #include "checkers/judge/coverage.h"
 #include "checkers/quiet/quiet_writes.h"
+#include "checkers/semantics/kind_rules.h"
 #include "checkers/verdict.h"
 
 namespace checkers {

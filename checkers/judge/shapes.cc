@@ -7,9 +7,9 @@
 #include <set>
 
 #include "checkers/base/spelling.h"
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/explain.h"
 #include "checkers/linear/fields.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers {
 namespace {

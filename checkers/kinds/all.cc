@@ -1,5 +1,5 @@
 // The table of the kinds of data.
-#include "checkers/datatypes/kind_rules.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers {
 namespace kinds {

@@ -1,9 +1,9 @@
 // A bank: transfers between accounts keep their total.
 #include <fmt/format.h>
 
-#include "checkers/datatypes/kind_rules.h"
-#include "checkers/datatypes/semantics.h"
 #include "checkers/durability/tally.h"
+#include "checkers/semantics/kind_rules.h"
+#include "checkers/semantics/semantics.h"
 
 namespace checkers::kinds {
 namespace {

@@ -1,10 +1,10 @@
 // Counters: clients add amounts to a key, and read its sum.
 #include <fmt/format.h>
 
-#include "checkers/datatypes/kind_rules.h"
-#include "checkers/datatypes/semantics.h"
 #include "checkers/kinds/shared.h"
-#include "checkers/quorum/quorum_reads.h"
+#include "checkers/quorum_reads/quorum_reads.h"
+#include "checkers/semantics/kind_rules.h"
+#include "checkers/semantics/semantics.h"
 
 namespace checkers::kinds {
 namespace {

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "checkers/base/names.h"
-#include "checkers/datatypes/kind_rules.h"
-#include "checkers/datatypes/semantics.h"
+#include "checkers/semantics/kind_rules.h"
+#include "checkers/semantics/semantics.h"
 
 namespace checkers::kinds {
 namespace {

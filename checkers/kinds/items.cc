@@ -6,11 +6,11 @@
 #include <map>
 #include <set>
 
-#include "checkers/datatypes/kind_rules.h"
-#include "checkers/datatypes/semantics.h"
 #include "checkers/formats/syntax/value_ids.h"
 #include "checkers/kinds/shared.h"
-#include "checkers/quorum/quorum_reads.h"
+#include "checkers/quorum_reads/quorum_reads.h"
+#include "checkers/semantics/kind_rules.h"
+#include "checkers/semantics/semantics.h"
 
 namespace checkers::kinds {
 namespace {

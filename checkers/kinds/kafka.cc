@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "checkers/datatypes/kind_rules.h"
-#include "checkers/datatypes/semantics.h"
 #include "checkers/kinds/shared.h"
+#include "checkers/semantics/kind_rules.h"
+#include "checkers/semantics/semantics.h"
 
 namespace checkers::kinds {
 namespace {

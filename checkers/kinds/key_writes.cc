@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "checkers/datatypes/register_writes.h"
+#include "checkers/semantics/register_writes.h"
 
 namespace checkers::kinds {
 

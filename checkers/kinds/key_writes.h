@@ -1,7 +1,7 @@
 // The descriptions of writes to a single key, which registers, watched keys and logs share.
 #pragma once
 
-#include "checkers/datatypes/semantics.h"
+#include "checkers/semantics/semantics.h"
 
 namespace checkers::kinds {
 

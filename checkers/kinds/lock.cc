@@ -6,10 +6,10 @@
 #include <set>
 #include <utility>
 
-#include "checkers/datatypes/kind_rules.h"
-#include "checkers/datatypes/semantics.h"
 #include "checkers/formats/events/intervals.h"
 #include "checkers/kinds/shared.h"
+#include "checkers/semantics/kind_rules.h"
+#include "checkers/semantics/semantics.h"
 
 namespace checkers::kinds {
 namespace {

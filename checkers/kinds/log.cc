@@ -1,8 +1,8 @@
 // Logs: clients append records to a key, and read all of them.
 #include "checkers/collections/log.h"
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/kinds/key_writes.h"
 #include "checkers/kinds/shared.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers::kinds {
 

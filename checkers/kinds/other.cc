@@ -1,6 +1,6 @@
 // Data whose operations the library does not describe: that of a user's own model, and whatever no workload records.
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/kinds/shared.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers::kinds {
 namespace {

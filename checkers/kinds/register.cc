@@ -5,11 +5,11 @@
 
 #include "checkers/base/spelling.h"
 #include "checkers/common/deletions.h"
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/durability/tally.h"
 #include "checkers/kinds/key_writes.h"
 #include "checkers/kinds/shared.h"
-#include "checkers/quorum/quorum_reads.h"
+#include "checkers/quorum_reads/quorum_reads.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers::kinds {
 namespace {

@@ -1,8 +1,8 @@
 // Services that store nothing: an echo, and a generator of unique ids.
 #include <algorithm>
 
-#include "checkers/datatypes/kind_rules.h"
-#include "checkers/datatypes/semantics.h"
+#include "checkers/semantics/kind_rules.h"
+#include "checkers/semantics/semantics.h"
 
 namespace checkers::kinds {
 namespace {

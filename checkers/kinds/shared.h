@@ -1,7 +1,7 @@
 // What several kinds of data have in common.
 #pragma once
 
-#include "checkers/datatypes/kind_rules.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers::kinds {
 

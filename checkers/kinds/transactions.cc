@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <span>
 
-#include "checkers/datatypes/kind_rules.h"
-#include "checkers/datatypes/semantics.h"
 #include "checkers/durability/tally.h"
 #include "checkers/kinds/shared.h"
+#include "checkers/semantics/kind_rules.h"
+#include "checkers/semantics/semantics.h"
 
 namespace checkers::kinds {
 namespace {

@@ -5,10 +5,10 @@
 #include <set>
 
 #include "checkers/collections/watch.h"
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/kinds/key_writes.h"
 #include "checkers/kinds/shared.h"
 #include "checkers/linear/fields.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers::kinds {
 namespace {

@@ -7,13 +7,13 @@
 #include <span>
 #include <unordered_map>
 
-#include "checkers/datatypes/kind_rules.h"
-#include "checkers/datatypes/register_writes.h"
 #include "checkers/formats/events/jepsen_operation.h"
 #include "checkers/formats/syntax/value_ids.h"
 #include "checkers/linear/fields.h"
 #include "checkers/linear/key_value_call.h"
 #include "checkers/linear/list_append.h"
+#include "checkers/semantics/kind_rules.h"
+#include "checkers/semantics/register_writes.h"
 
 namespace checkers::linear {
 namespace {

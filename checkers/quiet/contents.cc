@@ -1,6 +1,6 @@
 #include "checkers/quiet/contents.h"
 
-#include "checkers/datatypes/entries.h"
+#include "checkers/semantics/entries.h"
 
 namespace checkers {
 

@@ -9,10 +9,10 @@
 
 #include "checkers/common/clocks.h"
 #include "checkers/common/starved.h"
-#include "checkers/datatypes/entries.h"
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/explain.h"
 #include "checkers/quiet/contents.h"
+#include "checkers/semantics/entries.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers {
 namespace {

@@ -12,13 +12,13 @@
 #include "checkers/common/looks.h"
 #include "checkers/common/members.h"
 #include "checkers/common/starved.h"
-#include "checkers/datatypes/entries.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 #include "checkers/replicas/checks.h"
 #include "checkers/replicas/convergence_times.h"
 #include "checkers/replicas/final_reads.h"
 #include "checkers/replicas/replicas.h"
+#include "checkers/semantics/entries.h"
 
 namespace checkers {
 namespace {

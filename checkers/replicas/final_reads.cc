@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/datatypes/register_writes.h"
 #include "checkers/explain.h"
 #include "checkers/replicas/convergence_times.h"
 #include "checkers/replicas/replicas.h"
+#include "checkers/semantics/register_writes.h"
 
 namespace checkers {
 namespace {

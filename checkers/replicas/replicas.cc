@@ -6,9 +6,9 @@
 #include <set>
 #include <unordered_map>
 
-#include "checkers/datatypes/entries.h"
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/operations.h"
+#include "checkers/semantics/entries.h"
+#include "checkers/semantics/kind_rules.h"
 #include "checkers/store_model.h"
 #include "checkers/verdict.h"
 

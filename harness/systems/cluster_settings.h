@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/guarantees.h"
+#include "checkers/semantics/kind_rules.h"
 #include "harness/base/named_enum.h"
 #include "harness/base/subprocess.h"
 #include "nemesis/nemesis.h"

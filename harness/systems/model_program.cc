@@ -5,8 +5,8 @@
 #include <set>
 #include <span>
 
-#include "checkers/datatypes/kind_rules.h"
 #include "checkers/formats/syntax/json.h"
+#include "checkers/semantics/kind_rules.h"
 #include "harness/base/line_program.h"
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"

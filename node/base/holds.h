@@ -5,8 +5,7 @@
 
 namespace node {
 
-// True if the variant holds one of the types. Unlike this, std::holds_alternative searches the variant's list of types
-// at run time when clang 14 compiles it.
+// True if the variant holds one of the types.
 template <typename... Types>
 bool holds(const auto& variant) {
   return (... || (std::get_if<Types>(&variant) != nullptr));
@@ -17,7 +16,5 @@ template <class... Cases>
 struct Overloaded : Cases... {
   using Cases::operator()...;
 };
-template <class... Cases>
-Overloaded(Cases...) -> Overloaded<Cases...>;
 
 }  // namespace node

@@ -30,9 +30,9 @@ add_executable(checkers_test
   oracle_cases.cc
   base/packed_test.cc
   judge/promises_test.cc
-  reads/reads_test.cc
+  staleness/reads_test.cc
   random_siblings.cc
-  registers/register_property_test.cc
+  siblings/register_property_test.cc
   replicas/replicas_test.cc
   reports_test.cc
   scenario.cc
@@ -40,7 +40,7 @@ add_executable(checkers_test
   sessions/sessions_test.cc
   sessions/shared_clocks_test.cc
   collections/set_property_test.cc
-  registers/siblings_property_test.cc
+  siblings/siblings_property_test.cc
   common/data_type_test.cc
   base/value_test.cc
   common/looks_test.cc

@@ -224,7 +224,7 @@ class Coordinator : public testing::TestWithParam<Forgotten> {};
 
 TEST_P(Coordinator, SLOW_IsRejectedForWhatItForgetsAlone) {
   const auto& [name, operation, checker] = GetParam();
-  const std::string workload = name;  // clang 14 cannot capture a structured binding
+  const std::string workload = name;
   const Workshop workshop;
   const auto run = [&](const std::string& more) {
     const std::string file = example_with(workshop, "\"{data}\"", "\"{data}\"" + more, "coordinator/coordinator");

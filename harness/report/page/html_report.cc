@@ -9,7 +9,7 @@
 #include <unordered_set>
 
 #include "checkers/cluster/assertions.h"
-#include "checkers/datatypes/kind_rules.h"
+#include "checkers/semantics/kind_rules.h"
 #include "harness/pages/page.h"
 #include "harness/report/fault_bands.h"
 #include "harness/report/findings.h"

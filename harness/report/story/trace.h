@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/datatypes/semantics.h"
+#include "checkers/semantics/semantics.h"
 #include "harness/report/story/replica_life.h"
 
 namespace harness {

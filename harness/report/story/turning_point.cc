@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/counter/counter_history.h"
-#include "checkers/datatypes/semantics.h"
+#include "checkers/semantics/semantics.h"
 
 namespace harness {
 

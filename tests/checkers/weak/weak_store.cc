@@ -168,7 +168,7 @@ std::optional<Value> Store::read(const std::string& key, size_t node) {
   if (!design_.caches || expiry <= time_.now()) {
     std::vector<size_t> asked = replicas_to_ask(key, coordinator(node));
     if (asked.empty()) return std::nullopt;
-    if (design_.bug == Bug::kReadsOneReplica) asked.resize(1);
+    if (design_.bug == Bug::kReadsOneReplica) asked.erase(asked.begin() + 1, asked.end());
     copy = merge(key, asked);
     expiry = time_.now() + (design_.bug == Bug::kCacheOutlivesSettleTime ? 5 * kSettle : up_to(kSettle / 2, random_));
   }

@@ -81,7 +81,9 @@ TEST(SickNode, CanBeRemovedOrReplaced) {
       make_sick(t, 0, sync_ms);
       failed_writes(t, 200ms, 20ms);
       if (replaced) t.join_through(5, 1, 0);
-      if (!replaced) ASSERT_EQ(t.admin(1, {"REMOVE", "n1"}), "OK");
+      if (!replaced) {
+        ASSERT_EQ(t.admin(1, {"REMOVE", "n1"}), "OK");
+      }
       ASSERT_TRUE(t.until([&] { return has_member(t, 1, "n1=left"); }, 5s)) << sync_ms << " ms";
       for (const std::string& key : keys) EXPECT_EQ(t.get(1, key).text.substr(0, 5), "value");
     }

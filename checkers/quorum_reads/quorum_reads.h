@@ -8,7 +8,7 @@
 #include "checkers/common/lag.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
-#include "checkers/quorum/overlap.h"
+#include "checkers/quorum_reads/overlap.h"
 
 namespace checkers {
 

@@ -1,10 +1,10 @@
-#include "checkers/registers/register_history.h"
+#include "checkers/siblings/register_history.h"
 
 #include <algorithm>
 
 #include "checkers/common/seen_too_early.h"
-#include "checkers/datatypes/register_writes.h"
 #include "checkers/formats/syntax/edn.h"
+#include "checkers/semantics/register_writes.h"
 
 namespace checkers {
 // Returns the value as text. This harness writes only strings, but an imported history may hold values of any type.

@@ -6,8 +6,8 @@
 
 #include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
-#include "checkers/reads/checks.h"
-#include "checkers/reads/register_reads.h"
+#include "checkers/staleness/checks.h"
+#include "checkers/staleness/register_reads.h"
 
 namespace checkers {
 namespace {

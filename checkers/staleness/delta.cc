@@ -1,4 +1,4 @@
-#include "checkers/reads/delta.h"
+#include "checkers/staleness/delta.h"
 
 #include <algorithm>
 #include <atomic>

@@ -8,10 +8,10 @@
 
 #include "checkers/explain.h"
 #include "checkers/linear/from_operations.h"
-#include "checkers/reads/checks.h"
-#include "checkers/reads/delta.h"
-#include "checkers/reads/pbs.h"
-#include "checkers/reads/register_reads.h"
+#include "checkers/staleness/checks.h"
+#include "checkers/staleness/delta.h"
+#include "checkers/staleness/pbs.h"
+#include "checkers/staleness/register_reads.h"
 
 namespace checkers {
 namespace {

@@ -1,11 +1,11 @@
 // Compares the checker's classification of register reads with a brute-force version that examines every pair of a read
 // and a write. Also tests the reported statistics.
-#include "checkers/reads/register_reads.h"
+#include "checkers/staleness/register_reads.h"
 
 #include <gtest/gtest.h>
 
-#include "checkers/reads/delta.h"
-#include "checkers/reads/pbs.h"
+#include "checkers/staleness/delta.h"
+#include "checkers/staleness/pbs.h"
 #include "tests/checkers/cases.h"
 #include "tests/checkers/linear/brute_force.h"
 

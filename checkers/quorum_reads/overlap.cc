@@ -1,4 +1,4 @@
-#include "checkers/quorum/overlap.h"
+#include "checkers/quorum_reads/overlap.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "checkers/datatypes/kind_rules.h"
+#include "checkers/semantics/kind_rules.h"
 
 #include <algorithm>
 

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "checkers/data_kind.h"
-#include "checkers/datatypes/entries.h"
-#include "checkers/datatypes/recognition.h"
 #include "checkers/promises.h"
+#include "checkers/semantics/entries.h"
+#include "checkers/semantics/recognition.h"
 
 namespace checkers {
 

@@ -16,8 +16,8 @@
 #include "checkers/collections/member_removals.h"
 #include "checkers/collections/merges.h"
 #include "checkers/common/seen_too_early.h"
-#include "checkers/datatypes/kind_rules.h"
-#include "checkers/quorum/quorum_reads.h"
+#include "checkers/quorum_reads/quorum_reads.h"
+#include "checkers/semantics/kind_rules.h"
 
 namespace checkers {
 namespace {

@@ -11,8 +11,8 @@
 #include "checkers/common/acknowledged_writes.h"
 #include "checkers/common/clocks.h"
 #include "checkers/common/seen_too_early.h"
-#include "checkers/quorum/quorum_reads.h"
-#include "checkers/registers/register_history.h"
+#include "checkers/quorum_reads/quorum_reads.h"
+#include "checkers/siblings/register_history.h"
 
 namespace checkers {
 namespace {

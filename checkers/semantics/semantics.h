@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "checkers/datatypes/entries.h"
 #include "checkers/explain.h"
+#include "checkers/semantics/entries.h"
 
 namespace checkers {
 

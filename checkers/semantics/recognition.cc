@@ -1,4 +1,4 @@
-#include "checkers/datatypes/recognition.h"
+#include "checkers/semantics/recognition.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "checkers/reads/register_reads.h"
+#include "checkers/staleness/register_reads.h"
 
 #include <fmt/format.h>
 
@@ -8,9 +8,9 @@
 
 #include "checkers/common/acknowledged_writes.h"
 #include "checkers/common/seen_too_early.h"
-#include "checkers/datatypes/kind_rules.h"
-#include "checkers/datatypes/register_writes.h"
-#include "checkers/datatypes/semantics.h"
+#include "checkers/semantics/kind_rules.h"
+#include "checkers/semantics/register_writes.h"
+#include "checkers/semantics/semantics.h"
 
 namespace checkers {
 namespace {

@@ -8,8 +8,8 @@
 #include "checkers/common/clocks.h"
 #include "checkers/common/removals.h"
 #include "checkers/explain.h"
-#include "checkers/registers/checks.h"
-#include "checkers/registers/register_history.h"
+#include "checkers/siblings/checks.h"
+#include "checkers/siblings/register_history.h"
 
 namespace checkers {
 namespace {

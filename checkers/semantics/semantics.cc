@@ -1,11 +1,11 @@
-#include "checkers/datatypes/semantics.h"
+#include "checkers/semantics/semantics.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "checkers/datatypes/kind_rules.h"
-#include "checkers/datatypes/register_writes.h"
+#include "checkers/semantics/kind_rules.h"
+#include "checkers/semantics/register_writes.h"
 #include "checkers/store_model.h"
 
 namespace checkers {

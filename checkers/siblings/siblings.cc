@@ -10,9 +10,9 @@
 #include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
-#include "checkers/registers/checks.h"
-#include "checkers/registers/register_history.h"
 #include "checkers/replicas/replicas.h"
+#include "checkers/siblings/checks.h"
+#include "checkers/siblings/register_history.h"
 
 namespace checkers {
 namespace {

@@ -1,8 +1,8 @@
 // The checker `quorum-reads`. A stale read is a violation if the quorums of the read and the missed write overlap, or
 // if no replica can have been behind. Other stale reads are exempted, and appear in the statistics.
-#include "checkers/quorum/quorum_reads.h"
-#include "checkers/datatypes/kind_rules.h"
-#include "checkers/quorum/checks.h"
+#include "checkers/quorum_reads/quorum_reads.h"
+#include "checkers/quorum_reads/checks.h"
+#include "checkers/semantics/kind_rules.h"
 
 #include <fmt/format.h>
 

@@ -7,7 +7,7 @@
 
 #include "checkers/counter/counter_history.h"
 #include "checkers/counter/traceable.h"
-#include "checkers/quorum/quorum_reads.h"
+#include "checkers/quorum_reads/quorum_reads.h"
 
 namespace checkers {
 namespace {
