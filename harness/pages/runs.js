@@ -200,7 +200,7 @@ const filter = /** @type {HTMLInputElement} */ (
 );
 filter.addEventListener("input", () => show(PAGE));
 
-/** A button that selects `value`, or everything if it is pressed again. @param {keyof chosen} by @param {string} value @param {...Child} label */
+/** A button that selects `value`, or everything if it is pressed again. @param {keyof typeof chosen} by @param {string} value @param {...Child} label */
 function choice(by, value, ...label) {
   function choose(/** @type {Event} */ { currentTarget }) {
     chosen[by] = chosen[by] === value ? "" : value;

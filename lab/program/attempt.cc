@@ -18,6 +18,7 @@
 #include "harness/session/run.h"
 #include "harness/simulation/plugin/isolated_part.h"
 #include "harness/systems/program/replaced.h"
+#include "harness/virtual_time/supervisor.h"
 #include "lab/program/answers.h"
 #include "lab/program/costs.h"
 #include "lab/program/failure_page.h"
@@ -26,6 +27,7 @@
 #include "lab/program/schedules.h"
 #include "lab/program/screen.h"
 #include "lab/program/turn_stories.h"
+#include "nemesis/schedule.h"
 
 namespace harness::lab {
 
@@ -215,6 +217,12 @@ std::string check_again(const StepContext& context, const Step& step) {
   return fmt::format("{} lab check --step {}", program_name(), &step - context.exercise.steps.data() + 1);
 }
 
+bool skews_a_clock(const fs::path& run) {
+  const auto schedule = nemesis::parse_schedule(text_of(run / "schedule.txt"));
+  return schedule &&
+         std::ranges::contains(schedule->faults, nemesis::FaultEvent::Action::kSkewClock, &nemesis::FaultEvent::action);
+}
+
 // Grades the latest run, which had a schedule or scenario of the exercise. An unknown verdict passes, because such a
 // short run seldom gives every checker enough evidence.
 Attempt grade_given(const StepContext& context, const Step& step, const ChildResult& finished,
@@ -235,6 +243,8 @@ Attempt grade_given(const StepContext& context, const Step& step, const ChildRes
   // Without a search, nothing else would notice a node that breaks no rule because it does nothing.
   const bool is_silent = step.runs == 0 && result_of_checker(finished, "recovery")["verdict"].string() == "unknown";
   if (failed.empty() && !is_silent) {
+    if (const std::string& why = vtime::why_unavailable(); !why.empty() && !context.practice && skews_a_clock(run))
+      return undecided("This step sets clocks wrong, and here a program can still read the true time: " + why);
     Attempt attempt = kept();
     attempt.note = note_on_invariants(finished);
     return attempt;

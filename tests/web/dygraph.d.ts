@@ -1,4 +1,6 @@
 // What pages use of Debian's dygraph.min.js, a script that sets window.Dygraph.
+declare module "dygraph.min";
+
 interface DygraphOptions {
   [option: string]: unknown;
 }
