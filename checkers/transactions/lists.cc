@@ -1,5 +1,6 @@
 // Finds the dependencies between transactions that append to lists, and the anomalies that need no cycle (anomalies.h).
 #include <algorithm>
+#include <ranges>
 
 #include "checkers/transactions/anomalies.h"
 
@@ -223,25 +224,30 @@ class ListLook {
 void look_at_lists(const Steps& steps, Graph& graph, std::vector<Flaw>& found) { ListLook(steps, graph, found).look(); }
 
 void add_certain_write_order(const Steps& steps, Graph& graph) {
-  ByKey later;
-  for (const Version& version : steps.versions) {
-    const bool is_ordered = version.place > 0 && version.place <= steps.longest[version.key].undisputed;
-    if (!is_ordered && steps.all[version.writer].ok()) later.add(version.key, version.writer);
-  }
-  later.sort();
+  std::vector<std::vector<uint32_t>> orders(steps.longest.size());  // of each key, the writers in their certain order
+  std::vector<bool> is_ordered(steps.versions.size());
   for (uint32_t key = 0; key < steps.longest.size(); ++key) {
+    const auto add = [&](uint32_t version) {
+      if (version == kNone || is_ordered[version] || !steps.all[steps.versions[version].writer].ok()) return;
+      is_ordered[version] = true;
+      orders[key].push_back(steps.versions[version].writer);
+    };
     const Longest& longest = steps.longest[key];
     const size_t length = longest.list == nullptr ? 0 : std::min<size_t>(longest.list->size(), longest.undisputed);
-    uint32_t last = kNone;
-    for (size_t place = 1; place <= length; ++place) {
-      const uint32_t shown = steps.shown[longest.first_state + place];
-      if (shown == kNone) continue;
-      const Version& version = steps.versions[shown];
-      if (version.place != place || !steps.all[version.writer].ok()) continue;
-      if (last != kNone && last != version.writer) graph.add(last, version.writer, Edge::kWw);
-      last = version.writer;
+    for (size_t place = 1; place <= length; ++place) add(steps.shown[longest.first_state + place]);
+    std::ranges::for_each(longest.sequel.versions, add);
+  }
+  ByKey later;
+  for (const auto& [index, version] : std::views::enumerate(steps.versions)) {
+    if (!is_ordered[static_cast<size_t>(index)] && steps.all[version.writer].ok())
+      later.add(version.key, version.writer);
+  }
+  later.sort();
+  for (uint32_t key = 0; key < orders.size(); ++key) {
+    for (const auto& [first, second] : std::views::pairwise(orders[key])) {
+      if (first != second) graph.add(first, second, Edge::kWw);
     }
-    if (last != kNone) graph.add_all({&last, 1}, later.next(key), Edge::kWw);
+    if (!orders[key].empty()) graph.add_all({&orders[key].back(), 1}, later.next(key), Edge::kWw);
   }
 }
 

@@ -242,11 +242,17 @@ class Reason {
       for (const Step& other : steps_.of(second)) {
         if (!one.write || !other.write || one.key != other.key || !steps_.on_lists) continue;
         const uint32_t place = steps_.versions[one.what].place, next = steps_.versions[other.what].place;
-        if (place == 0 || (next > 0 && next < place)) continue;
-        const auto [reader, read] = first_to_show(one.key, std::max(place, next));
+        const Longest::Sequel& sequel = steps_.longest[one.key].sequel;
+        const auto mine = std::ranges::find(sequel.versions, one.what),
+                   theirs = std::ranges::find(sequel.versions, other.what);
+        const bool is_in_sequel = next == 0 && mine < theirs;
+        if (!is_in_sequel && (place == 0 || (next > 0 && next < place))) continue;
+        const auto [reader, read] =
+            is_in_sequel ? std::pair(sequel.reader, sequel.step) : first_to_show(one.key, std::max(place, next));
+        const bool shows_both = next > 0 || (is_in_sequel && theirs != sequel.versions.end());
         const Text writes = Text("{} precedes {}", proof_.write(one.what), proof_.write(other.what));
         return Text("{}, as {} {}", writes, proof_.read(reader, read),
-                    next > 0 ? "shows" : "shows by containing the first element but not the second");
+                    shows_both ? "shows" : "shows by containing the first element but not the second");
       }
     }
     return "of what was written";

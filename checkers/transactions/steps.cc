@@ -299,8 +299,24 @@ class StepReader {
     auto first = acknowledged(*longest.list, longest.reader),
          second = acknowledged(out_.words(reader, step)[2].list(), reader);
     const auto [in_first, in_second] = std::ranges::mismatch(first, second);
-    if (in_first == first.end() || in_second == second.end()) return;
-    longest.undisputed = std::min(longest.undisputed, static_cast<uint32_t>(in_first.base() - longest.list->begin()));
+    if (in_second == second.end()) return;
+    if (in_first != first.end()) {
+      longest.undisputed = std::min(longest.undisputed, static_cast<uint32_t>(in_first.base() - longest.list->begin()));
+      longest.sequel = {.is_disputed = true};
+      return;
+    }
+    std::vector<uint32_t> further;
+    for (const Value& element : std::ranges::subrange(in_second, second.end()))
+      further.push_back(version_seen(reader, key, values_.find(element)));
+    Longest::Sequel& sequel = longest.sequel;
+    const auto [known, fresh] = std::ranges::mismatch(sequel.versions, further);
+    if (fresh == further.end()) return;
+    if (known != sequel.versions.end()) {
+      sequel.versions.erase(known, sequel.versions.end());
+      sequel.is_disputed = true;
+    } else if (!sequel.is_disputed) {
+      sequel = {std::move(further), reader, step};
+    }
   }
 
   bool find_misplaced(uint32_t reader, uint32_t step, uint32_t key) {

@@ -57,6 +57,12 @@ struct Longest {
   uint32_t first_state = 0;
   // Up to this place, no other read contradicts the order of the acknowledged elements.
   uint32_t undisputed = kNone;
+  // If the list ends with elements that were rolled back, a shorter read may show further acknowledged versions.
+  struct Sequel {
+    std::vector<uint32_t> versions = {};  // in the order on which all reads agree
+    uint32_t reader = 0, step = 0;        // a read that shows them all
+    bool is_disputed = false;             // two reads disagree on what follows them
+  } sequel = {};
 };
 
 // A register read with two possible sources: it returned the initial value, and some transaction also wrote that value.

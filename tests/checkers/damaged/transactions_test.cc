@@ -37,11 +37,14 @@ Store transaction_store(bool on_lists) {
 }
 
 // Each list shows no element twice, and of each acknowledged transaction only the first appends, in their order.
-bool has_only_possible_lists(const std::vector<Tried>& all) {
+// There is no answer for a repeated element that none of them wrote: it is a duplicate only if a failed one did.
+std::optional<bool> has_only_possible_lists(const std::vector<Tried>& all) {
   std::vector<transactions::TriedStep> reads;
   for (const Tried& one : all)
     std::ranges::remove_copy_if(one.steps, std::back_inserter(reads), &transactions::TriedStep::write);
+  bool repeats = false;
   for (const auto& read : reads) {
+    repeats |= std::set(read.value.begin(), read.value.end()).size() < read.value.size();
     for (const Tried& writer : all) {
       std::vector<int> appended, shown = read.value;
       for (const auto& step : writer.steps) {
@@ -52,7 +55,7 @@ bool has_only_possible_lists(const std::vector<Tried>& all) {
       if (writer.answered && std::ranges::mismatch(shown, appended).in1 != shown.end()) return false;
     }
   }
-  return true;
+  return repeats ? std::nullopt : std::optional(true);
 }
 
 void compare_every_level(bool on_lists) {
@@ -66,7 +69,9 @@ void compare_every_level(bool on_lists) {
       const std::vector<Tried> all = transactions::tried(history);
       if (model.level == Level::kSerializable) return has_serial_order(all, on_lists, model.order);
       if (model.level == Level::kSnapshotIsolation) return has_snapshot_order(all, on_lists, model.order);
-      if (model.level == Level::kReadUncommitted && !has_only_possible_lists(all)) return false;
+      if (model.level == Level::kReadUncommitted) {
+        if (const auto possible = has_only_possible_lists(all); possible != true) return possible;
+      }
       return !fit_some_version_order(all, on_lists, {model}).empty();
     };
     compare(

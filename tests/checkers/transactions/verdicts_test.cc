@@ -175,6 +175,18 @@ TEST(TransactionModels, ReadUncommittedTakesNoOrderOfWritesFromReadsThatDisagree
   EXPECT_EQ(verdict("r x 2 1", "r x 2"), "invalid");
 }
 
+TEST(TransactionModels, ReadUncommittedTakesTheOrderOfWritesFromBehindARollback) {
+  for (const auto& [read, verdict] : {std::pair("r x 1 2", "valid"), {"r x 2 1", "invalid"}, {"r x 2", "invalid"}}) {
+    Scenario s = serially({"append x 1, append y 1", "append x 2, append y 2", "r y 1 2", read}, true);
+    s.invoke(8, "txn", "", steps_in("append x 7, append x 8, append x 9", true));
+    commit(s, 9, "r x 7 8 9", true);
+    s.fail(8);
+    const Result result = judged_as(s.history, "read-uncommitted", true);
+    EXPECT_EQ(to_string(result.verdict), verdict) << read;
+    for (const Witness& witness : result.witnesses) EXPECT_FALSE(witness.explanation.contains("of what was written"));
+  }
+}
+
 TEST(TransactionModels, ComeBeforeThoseThatTheyImply) {
   const std::vector<Model>& all = all_models();
   for (size_t i = 0; i < all.size(); ++i) {
