@@ -104,14 +104,13 @@ TEST_P(GoodHistory, GetsTheVerdictsThatItNames) {
   }
 }
 
-TEST_P(GoodHistory, IsNotRejectedWhileItGoesOn) {
-  const Example example = load("good", GetParam());
-  const History& whole = example.history;
+void expect_no_invalid_prefix(const History& whole) {
   for (size_t length = 1; length <= whole.events.size(); ++length) {
     const Nanos now = whole.events[length - 1].time;
     if (now >= whole.phase_time("heal").value_or(Nanos::max())) break;
     History so_far;
     so_far.test = whole.test;
+    so_far.test.require_availability.reset();  // as in a live check
     so_far.events.assign(whole.events.begin(), whole.events.begin() + static_cast<ptrdiff_t>(length));
     const auto is_past = [now](const auto& record) { return record.time <= now; };
     std::ranges::copy_if(whole.phases, std::back_inserter(so_far.phases), is_past);
@@ -119,6 +118,19 @@ TEST_P(GoodHistory, IsNotRejectedWhileItGoesOn) {
     const Judgement judgement = judge(so_far, {});
     ASSERT_NE(judgement.verdict, Verdict::kInvalid) << "after " << length << " events:\n" << told(judgement);
   }
+}
+
+// Live checks see only the harness's own runs, with the checkers that such a run chooses.
+TEST(GoodRuns, AreNotRejectedWhileTheyGoOn) {
+  int runs = 0;
+  for (const std::string& name : names("good")) {
+    const Example example = load("good", name);
+    if (example.history.test.workload.empty() || example.test.contains("only")) continue;
+    SCOPED_TRACE(name);
+    expect_no_invalid_prefix(example.history);
+    ++runs;
+  }
+  EXPECT_GT(runs, 50);
 }
 
 std::vector<std::string> all_names() {

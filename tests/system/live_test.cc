@@ -30,7 +30,7 @@ TEST(Live, AViolationStopsTheRunWhichHealsAsAlways) {
   Workshop workshop;
   const Ended ended = run(workshop, "30s", {"--bug", "acknowledge-early"});
   ASSERT_EQ(ended.exit_code, 1) << ended.output << ended.errors;
-  EXPECT_NE(in_one_line(ended.output).find("during the run, counter found "), std::string::npos) << ended.output;
+  EXPECT_NE(in_one_line(ended.output).find("during the run, holders found "), std::string::npos) << ended.output;
   EXPECT_NE(in_one_line(ended.output).find("The run was stopped early"), std::string::npos) << ended.output;
   EXPECT_TRUE(workshop.processes().empty());
 

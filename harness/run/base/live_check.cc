@@ -12,7 +12,9 @@ void LiveCheck::offer(const checkers::History& history) {
   const bool has_healed = history.phase_time("heal").has_value();
   if (has_healed || history.events.size() < due_at_events_ || !may_start_.exchange(false)) return;
   due_at_events_ = history.events.size() * 3 / 2 + 1;
-  thread_ = std::jthread([this, copy = history](const std::stop_token& stop) { check(copy, stop); });
+  checkers::History copy = history;
+  copy.test.require_availability.reset();  // that is a share of the whole run, which may still be reached
+  thread_ = std::jthread([this, copy = std::move(copy)](const std::stop_token& stop) { check(copy, stop); });
 }
 
 void LiveCheck::check(const checkers::History& history, const std::stop_token& stop) {
