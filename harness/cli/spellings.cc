@@ -94,7 +94,8 @@ std::vector<std::string> in_own_spelling(const CLI::App& harness, const std::vec
 std::vector<std::string> other_spellings(const CLI::App& command, const CLI::Option& option) {
   std::vector<std::string> others;
   for (const auto& [row, only_in] : kSpellings) {
-    if (row.back() != without_value(row.back())) continue;
+    const auto is_own = [&option](const std::string& spelling) { return option.check_name(spelling); };
+    if (row.back() != without_value(row.back()) || std::ranges::none_of(row, is_own)) continue;
     for (const std::string& spelling : row) {
       if (flag_named(command, spelling) != nullptr || std::ranges::count(others, spelling) > 0) continue;
       if (flag_named(command, own_spelling(command, spelling)) == &option) others.push_back(spelling);
