@@ -145,8 +145,8 @@ std::vector<fs::path> folders_of_programs() {
   std::error_code missing;
   const fs::path home = fs::canonical(variable == nullptr ? "/" : variable, missing);
   const auto add_installation_of = [&](const fs::path& folder) {
-    const fs::path above = folder.parent_path(), name = folder.filename();
-    if (name != "bin" && name != "shims" && name != "lib" && name != "lib64") return;
+    const fs::path above = folder.parent_path();
+    if (folder.filename() != "bin" && folder.filename() != "shims") return;
     if (is_within(home, above) || above == home / ".local") {
       folders.insert(folders.end(), {folder, above / "lib"});
     } else if (!std::ranges::contains(folders, above)) {
@@ -159,9 +159,9 @@ std::vector<fs::path> folders_of_programs() {
     add_installation_of(fs::canonical(program.parent_path(), missing));
     add_installation_of(fs::canonical(program, missing).parent_path());
   }
-  // g++ is often a wrapper around a compiler elsewhere, whose library every program in C++ needs.
-  if (const auto library = run_command({.argv = {"g++", "-print-file-name=libstdc++.so.6"}, .search_path = true}))
-    add_installation_of(fs::canonical(library->substr(0, library->find('\n')), missing).parent_path());
+  // g++ may be a wrapper around a compiler elsewhere. That has its own files in PREFIX/lib/gcc/MACHINE/VERSION.
+  if (const auto file = run_command({.argv = {"g++", "-print-libgcc-file-name"}, .search_path = true}))
+    add_installation_of(fs::canonical(fs::path(*file).parent_path() / "../../../../bin", missing));
   return folders;
 }
 

@@ -51,7 +51,7 @@ says 1 "$first" "$harness" lab check --time 10m
 # Without tracing, a wrong clock does not reach time.time(). Stamps from there must not earn the points for wrong clocks.
 "$harness" lab start 21 --lab "$lab" --to "$scratch/stamps" >/dev/null
 cd "$scratch"/stamps/*
-sed '/^Node().run()/i import time\nNode.new_stamp = lambda self: [time.time_ns(), self.name]' "$lab"/21-*/solutions/python/node.py >node.py
+sed -i '/^Node().run()/i import time\nNode.new_stamp = lambda self: [time.time_ns(), self.name]' node.py
 grep -q time_ns node.py
 grades=$("$restricted" ptrace "$harness" lab grade 21 . --lab "$lab" --seed 1 2>&1) || true
 [[ $grades == *"?/3"* && $grades == *"can still read the true time"* ]] || fail "$grades"

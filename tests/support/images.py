@@ -44,13 +44,16 @@ def tar_of(entries):
 
 
 def installed(*programs):
-    """The entries for these programs and their libraries, under the paths that they have on this machine."""
+    """The entries for these programs and their libraries, under the paths that they have on this machine.
+    An image has no ld.so.cache, so a library that only the cache finds goes to /usr/lib."""
     files = set()
     for program in programs:
         needs_program(str(program))
         path = shutil.which(str(program))
         files |= {path, *re.findall(r"(/\S+) \(0x", subprocess.run(["ldd", path], capture_output=True, text=True).stdout)}
-    return [entry(file.lstrip("/"), Path(file).read_bytes()) for file in sorted(files)]
+    places = {f"/usr/lib/{Path(file).name}" if ".so" in file and not file.startswith(("/lib", "/usr/lib")) else file: file
+              for file in files}
+    return [entry(place.lstrip("/"), Path(file).read_bytes()) for place, file in sorted(places.items())]
 
 
 def busybox():
