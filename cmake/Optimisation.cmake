@@ -1,17 +1,16 @@
 # Spends the compiler's time where the programs spend theirs. Code has one of four temperatures:
 #
-#   inner the search for a linearization, which takes 1.7 times as long with the flags of hot code
+#   inner the search for a linearization, whose copies of templates the linker must meet first
 #   hot   the inner loops that profiles of `bin/bench checkers`, `formats` and `sim` show
-#   warm  runs for each operation, but mostly waits for hot code or the kernel; clang needs 0.7 of the time for it
-#   cold  runs once per command or per run, like flags, set-up and wording; clang needs 0.45 of the time for it
+#   warm  runs for each operation, but mostly waits for hot code or the kernel
+#   cold  runs once per command or per run, like flags, set-up and wording
 option(DYNAMOCS_BUILD_SOONER "Optimise only hot code fully; the presets do, but not that of packages" OFF)
 
-# Flags for code that need not be fast.
-set(LIGHT_OPTIMISATION -O0)
-
 if(DYNAMOCS_BUILD_SOONER)
-  set(cold_flags ${LIGHT_OPTIMISATION})
-  set(warm_flags $<$<CONFIG:Release>:-O1>)
+  set(cold_flags -O0)
+  if(CMAKE_BUILD_TYPE STREQUAL Release)
+    set(warm_flags -O1)
+  endif()
 endif()
 
 # compile_as(hot|warm|cold TARGET…)

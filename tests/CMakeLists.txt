@@ -18,7 +18,7 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
 endif()
 
 # Tests build faster with little optimisation. The code under test keeps the optimisation with which it ships.
-add_compile_options(${LIGHT_OPTIMISATION})
+add_compile_options(-O0)
 
 foreach(folder setup install architecture docs node checkers fuzz workloads nemesis harness lab system clients web)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)

@@ -55,8 +55,7 @@ std::expected<ChangeLogFile, std::string> ChangeLogFile::open(const std::filesys
     for (Reader r(bytes); !r.string().empty();) file.end_ = size - r.left();
     munmap(all, size);
   }
-  if (!file.map(file.end_))
-    return std::unexpected(fmt::format("--change-log {}: there is no room", path.string()));
+  if (!file.map(file.end_)) return std::unexpected(fmt::format("--change-log {}: there is no room", path.string()));
   return file;
 }
 
