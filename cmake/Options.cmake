@@ -66,6 +66,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # The first gives false alarms inside std::variant and std::optional; clang-tidy and the sanitizers look for the same
   # bugs. The second fires because unity builds treat a .cc file as a header.
   add_compile_options(-Wno-maybe-uninitialized -Wno-subobject-linkage)
+else()
+  add_compile_options(-Wno-deprecated-declarations) # it would warn of std::aligned_storage inside RapidCheck's templates
 endif()
 if(DYNAMOCS_SANITIZE)
   # Leaves out the checks of UndefinedBehaviorSanitizer that AddressSanitizer also covers, because they double the build
