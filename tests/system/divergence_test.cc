@@ -15,6 +15,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
+constexpr size_t kCorruptedKeys = 4;
+
 std::string first_port(const std::string& output) {
   std::smatch match;
   std::regex_search(output, match, std::regex("\\(n1 ([0-9]+)"));
@@ -23,15 +25,19 @@ std::string first_port(const std::string& output) {
 
 void expect_found(int seed) {
   Workshop workshop;
-  Background run({workshop.harness().string(), "run", "--workload", "register", "--no-anti-entropy", "--time-limit",
-                  "4s", "--convergence-limit", "2s", "--seed", std::to_string(seed), "--rate", "200", "-v"},
+  // The keys are only written, and only at the start, because a later read would spread the corruption or repair it.
+  std::ofstream schedule(workshop.path() / "writes.txt");
+  schedule << "# workload=register nodes=3 time-limit=4s\n";
+  for (size_t key = 0; key < kCorruptedKeys; ++key)
+    schedule << "@0s p" << key << " register.write register:" << key << " via n2\n";
+  schedule.close();
+  Background run({workshop.harness().string(), "run", "--schedule", "writes.txt", "--no-anti-entropy",
+                  "--convergence-limit", "2s", "--seed", std::to_string(seed), "-v"},
                  workshop.path());
   const std::string output = run.await_output("\n  main ", 60s);
   std::string port = first_port(output);
   ASSERT_FALSE(port.empty()) << output;
 
-  // The code below corrupts every key that n1 holds at this point. If a client uses such a key again, that may repair
-  // the key or spread the corruption. The other keys stay corrupted on n1, where the final check must find them.
   auto cli = [&](std::vector<std::string> words) {
     words.insert(words.begin(), {"redis-cli", "-p", port});
     return run_program(words, workshop.path()).output;
@@ -45,10 +51,9 @@ void expect_found(int seed) {
       if (record.is_object() && record.contains("key") && !record.contains("home"))
         held.insert(record["key"].get<std::string>());
     }
-    return held.size() >= 12;
+    return held.size() == kCorruptedKeys;
   };
   ASSERT_TRUE(await(hold_some, 60s));
-  // Send all commands through one redis-cli process, to save time: the clients keep running meanwhile.
   std::string script, taken;
   for (const std::string& key : held) {
     script += "DEBUG DIVERGE " + key + "\n";
@@ -69,10 +74,7 @@ void expect_found(int seed) {
     for (const auto& witness : result["witnesses"]) {
       const auto& replicas = witness["replicas"];
       bool ours = held.count(witness["key"].get<std::string>()) > 0;
-      // On a busy machine n1 may still be sending a write, and so spread the corruption. Then it is in the majority.
-      const bool spread =
-          witness["explanation"].get<std::string>().find("n1's copy was overwritten") != std::string::npos;
-      named = named || (ours && (spread || std::find(replicas.begin(), replicas.end(), "n1") != replicas.end()));
+      named = named || (ours && std::find(replicas.begin(), replicas.end(), "n1") != replicas.end());
     }
   }
   EXPECT_TRUE(named) << results.dump(2);
