@@ -128,14 +128,16 @@ install_toolchain() {
 }
 
 # build_preset PRESET TARGET…: builds in build/PRESET.
-build_preset() (
-  cd "$root" || return
-  install_toolchain
-  remove_stale_precompiled
-  one_job_per_processor
-  [[ build/$1/build.ninja -nt CMakePresets.json ]] || cmake --preset "$1" || return
-  cmake --build "build/$1" --target "${@:2}"
-) >&2
+build_preset() {
+  install_toolchain # outside the subshell, because the caller needs its ctest and cpack too
+  (
+    cd "$root" || exit
+    remove_stale_precompiled
+    one_job_per_processor
+    [[ build/$1/build.ninja -nt CMakePresets.json ]] || cmake --preset "$1" || exit
+    cmake --build "build/$1" --target "${@:2}"
+  ) >&2
+}
 
 # configure TARGET…: the tests are left out until they are first wanted, and so are the packages that they need.
 configure() {

@@ -183,6 +183,19 @@ AnOlderCompilerOrCMakeIsReplacedFromConda() {
   expect_no_call "micromamba"
 }
 
+AToolchainThatWasFetchedForAPresetStaysOnThePath() {
+  fake ctest <<'FAKE'
+echo "ran $0" >>"$calls"
+FAKE
+  fake toolchain.sh <<'FAKE'
+mkdir -p "$1/bin" && cp "$machine"/fakes/{cmake,ctest} "$1/bin/"
+FAKE
+  mv "$fakes/toolchain.sh" "$tree/cmake/"
+  mkdir -p "$tree/build/release"
+  run env FAKE_GCC=12 "$tree/bin/test" --threads -V
+  expect_call "ran $tree/build/toolchain/bin/ctest"
+}
+
 AfterAnEditAnOlderLabIsNotRun() {
   run "$tree/bin/harness" lab
   edit node/ring.cc
