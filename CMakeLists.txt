@@ -27,8 +27,6 @@ add_subdirectory(tests/bench)
 
 set(hot checkers history_formats node_core node_runtime harness_world)
 set(warm workloads nemesis harness_base harness_vtime harness_servers harness_systems harness_lib harness_search harness_placement)
-# The node's core, the parsers of histories, and JSON in the reconciler need all their inlining.
-compile_as(hot checkers node_runtime harness_world harness_bench)
 compile_as(warm ${warm} harness-faults)
 foreach(library ${hot} ${warm} harness_bench harness_reconcile harness_reconcilers)
   link_first(${library})

@@ -13,7 +13,7 @@ if(DYNAMOCS_BUILD_SOONER)
   endif()
 endif()
 
-# compile_as(hot|warm|cold TARGET…)
+# compile_as(warm|cold TARGET…): other code keeps the flags of the build type.
 function(compile_as temperature)
   set_property(TARGET ${ARGN} APPEND PROPERTY COMPILE_OPTIONS ${${temperature}_flags})
 endfunction()

@@ -16,6 +16,7 @@
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/search/shrink/shrink.h"
 #include "harness/session/run.h"
+#include "harness/settings/schedule_file.h"
 #include "harness/simulation/plugin/isolated_part.h"
 #include "harness/systems/program/replaced.h"
 #include "harness/virtual_time/supervisor.h"
@@ -27,7 +28,6 @@
 #include "lab/program/schedules.h"
 #include "lab/program/screen.h"
 #include "lab/program/turn_stories.h"
-#include "nemesis/schedule.h"
 
 namespace harness::lab {
 
@@ -218,7 +218,7 @@ std::string check_again(const StepContext& context, const Step& step) {
 }
 
 bool skews_a_clock(const fs::path& run) {
-  const auto schedule = nemesis::parse_schedule(text_of(run / "schedule.txt"));
+  const auto schedule = read_schedule(run);
   return schedule &&
          std::ranges::contains(schedule->faults, nemesis::FaultEvent::Action::kSkewClock, &nemesis::FaultEvent::action);
 }
