@@ -72,10 +72,10 @@ def compile_edited(entry: dict[str, str], edited: dict[Path, str], output: Path,
     return Path(entry["directory"], original).resolve()
 
 
-def build_mutant(build: Path, folder: Path, bugs: Path = FORMER_BUGS, optimised: bool = True) -> Path:
-    """Optimising pays off for a search, but not for a few runs."""
-    edited, program = edited_sources(bugs), folder / "harness"
-    commands = subprocess.check_output(["ninja", "-t", "commands", "bin/harness"], cwd=build, text=True)
+def build_mutant(build: Path, folder: Path, bugs: Path = FORMER_BUGS, optimised: bool = True, name: str = "harness") -> Path:
+    """Optimising pays off for a search, but not for a few runs. `name` is that of a program in BUILD/bin."""
+    edited, program = edited_sources(bugs), folder / name
+    commands = subprocess.check_output(["ninja", "-t", "commands", f"bin/{name}"], cwd=build, text=True)
     entries = [each for each in json.loads((build / "compile_commands.json").read_text()) if each["file"] in commands]
     outputs = [folder / f"{number}.o" for number in range(len(entries))]
     with ThreadPoolExecutor(2) as pool:

@@ -111,7 +111,7 @@ def make_machine(suite, folder):
 
 
 def fill_share(folder):
-    """The programs are built already, so the Dockerfile loses its two steps that download and compile."""
+    """The programs are built already, so the Dockerfile loses its four steps that download and compile."""
     (share := folder / "share").mkdir()
     subprocess.run([TREE / "cmake/tarball.sh", BUILD, share], check=True)
     shutil.copy(shutil.which("docker-compose", path=compose_path()), share)
@@ -123,9 +123,9 @@ def fill_share(folder):
                    check=True)
     files = [file.relative_to(root) for file in root.rglob("*") if not file.is_dir()]  # Docker refuses a folder that comes twice
     subprocess.run(["tar", "-C", root, "--append", "-f", (folder / "base.tar").rename(share / "base.tar"), *files], check=True)
-    steps, count = re.subn(r"(?m)^RUN .*(apt-get|cmake --install)(.*\\\n)*.*", "RUN mkdir -p /etc/sudoers.d",
-                           (TREE / "Dockerfile").read_text())
-    assert count == 2
+    steps, count = re.subn(r"(?m)^(COPY --from|RUN .*(apt-get|toolchain.sh|cmake --install))(.*\\\n)*.*",
+                           "RUN mkdir -p /etc/sudoers.d", (TREE / "Dockerfile").read_text())
+    assert count == 4
     (share / "Dockerfile").write_text(steps)
 
 
@@ -134,7 +134,7 @@ def build_image(machine):
                        install -D -t /usr/local/lib/docker/cli-plugins /share/docker-compose""")
     machine(f"mkdir {CLONE} && tar -C {CLONE} -xf /share/clone.tar && cp /share/Dockerfile {CLONE}", inside="/")
     machine("docker --version && docker import /share/base.tar debian:12")
-    machine(f"docker build --tag {IMAGE} --tag {IMAGE}-full .")
+    machine(f"docker build --tag {IMAGE} --tag {IMAGE}-faults --tag {IMAGE}-full .")
 
 
 @pytest.fixture(scope="class")
