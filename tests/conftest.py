@@ -1,9 +1,7 @@
 """The fixtures that all tests in Python may use. CONTRIBUTING.md says how to write and run a test."""
 
 import os
-import sys
 from contextlib import ExitStack
-from pathlib import Path
 
 import pytest
 
@@ -11,9 +9,8 @@ from support.programs import PROGRAMS, Harness
 
 pytest_plugins = ["support.ctest", "support.attempts", "support.transcript"]
 
-# Target files and the manual call our programs by their names. Nodes get the Python that runs the tests, because a version
-# manager's wrapper takes longer to start than most of them run.
-os.environ["PATH"] = ":".join(map(str, [PROGRAMS, Path(sys.executable).parent, os.environ["PATH"], "/usr/sbin", "/sbin"]))
+# Target files and the manual call our programs by their names.
+os.environ["PATH"] = ":".join(map(str, [PROGRAMS, os.environ["PATH"], "/usr/sbin", "/sbin"]))
 
 
 def pytest_addoption(parser):
