@@ -66,6 +66,8 @@ struct Operation {
   int64_t seq() const { return field("seq").integer(); }
   bool final() const { return may_be_final && (field("final").boolean() || field("final?").boolean()); }
   std::string node() const { return field("node").string(); }
+  // The node of the last attempt. For a final read that was redirected, node() is the one that was asked first.
+  std::string answering_node() const;
   std::vector<std::string> acks() const;
   // The number of attempts that may have reached the store, at least 1.
   int64_t attempts() const;

@@ -80,6 +80,11 @@ std::vector<std::string> Operation::acks() const {
   return nodes;
 }
 
+std::string Operation::answering_node() const {
+  const List& all = field("attempts").list();
+  return all.empty() ? node() : all.back()["node"].string();
+}
+
 int64_t Operation::attempts() const {
   int64_t possible = 0;
   for (const Value& attempt : field("attempts").list()) possible += attempt["outcome"].string() != "fail";

@@ -241,7 +241,7 @@ Result check_recovery(const CheckerInput& input) {
   ProgressMeter progress(input.options, "recovery", input.operations.all().size());
   for (const Operation& operation : input.operations.all()) {
     if (!progress.advance()) return result;
-    if (operation.final() && operation.ok()) answering.insert(operation.node());
+    if (operation.final() && operation.ok()) answering.insert(operation.answering_node());
     note_keys(operation, keys);
   }
 

@@ -60,7 +60,7 @@ Result compare_final_reads(const CheckerInput& input) {
         continue;
       }
       if (read->node() == first->node()) continue;
-      ++compared;
+      compared += read->answering_node() != first->answering_node() ? 1 : 0;
       const Value &a = first->result(), &b = read->result();
       if (a == b || (a.is_list() && b.is_list() && in_order(a.list()) == in_order(b.list()))) continue;
       if (is_excused(*read)) continue;
