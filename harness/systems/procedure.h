@@ -51,7 +51,7 @@ struct Procedure {
   workloads::Load load = {.many_sets = true};  // the store's part; the settings of the run fill in the rest
 
   std::chrono::milliseconds ping_timeout{1'000};
-  // While every node refuses the ping, the time to settle does not begin, for at most this long after the heal.
+  // While every node refuses the ping, neither the main phase nor the time to settle begins, for at most this long.
   std::chrono::milliseconds serves_within{0};
   // How often a node that exits after the heal is started again. It may take some seconds to shut down after its disk
   // has failed.

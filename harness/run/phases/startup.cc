@@ -36,8 +36,25 @@ Startup::Status Startup::run() {
   Status ready = await_ready();
   // If a crash has left a node unable to serve, the set-up is not at fault. The checker `recovery` decides.
   if (run_.ended() || (!ready && !(run_.killed_at_start && failure_.empty()))) return ready;
-  done_ = true;
+  if (ready) await_service();
+  if (!failure_.empty()) return std::unexpected(failure_);
+  done_ = !run_.ended();
   return {};
+}
+
+// While every node refuses, as before the first election, a fault would find no data to lose. If none ever serves, the
+// run goes on, and its operations show the errors.
+void Startup::await_service() {
+  constexpr Millis kPause{50};
+  const auto began = run_.loop.now(), deadline = began + run_.plan.serves_within;
+  bool reported = false;
+  while (run_.replicas.refusing() == run_.settings.nodes && run_.loop.now() + kPause < deadline && !run_.ended()) {
+    if (run_.loop.now() - began > kUsualStart && !std::exchange(reported, true))
+      run_.display.note(
+          fmt::format("every node still refuses reads; waiting for up to {}", to_flag(run_.plan.serves_within)));
+    run_.sleep_until(run_.loop.now() + kPause);
+    run_.replicas.wait_for(Replicas::Need::kReady, run_.healed, deadline, [this] { return run_.ended(); });
+  }
 }
 
 void Startup::fail(std::string why) {

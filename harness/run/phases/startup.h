@@ -30,6 +30,7 @@ class Startup {
   std::vector<std::string> first_command(size_t node);
   Status initialise();
   Status await_ready();
+  void await_service();
   std::vector<std::string> ping_until_ready();
   Status repeat_until_success(const std::vector<std::string>& argv, const std::string& purpose);
 
