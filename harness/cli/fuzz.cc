@@ -237,15 +237,16 @@ void print_plan(Terminal& terminal, const FuzzSetup& setup) {
   }
 }
 
-void print_pace(Terminal& terminal, const Pace& pace) {
+void print_pace(Terminal& terminal, const SwarmFrame& frame) {
+  const Pace& pace = frame.pace;
   if (const size_t sites = pace.crash_sites.size(); sites > 0) {
     terminal.print_line(fmt::format("  a first run showed {} {} of crash points, which the seeds try in turn", sites,
                                     sites == 1 ? "kind" : "kinds"));
   }
   if (pace.clients > 0) {
-    terminal.print_line(
-        fmt::format("  by what they cost in a first run, an episode gets about {} operations from {} clients",
-                    pace.operations, pace.clients));
+    terminal.print_line(fmt::format(
+        "  by what they cost in a first run, an episode gets about {} operations from {} clients", pace.operations,
+        frame.flags.contains("concurrency") ? frame.flags.at("concurrency") : std::to_string(pace.clients)));
   }
   for (const auto& [wrapper, program] : pace.wrappers) {
     print_facts(terminal,
@@ -339,7 +340,7 @@ int fuzz_command(const TypedFlags& of_seeds, TypedFlags of_search) {
   if (const auto run = settings_of_seed(settings.frame, strategy, settings.first_seed, settings.from); !run)
     return complain(kBadArguments, "--from: " + run.error());
   print_plan(terminal, *setup);
-  print_pace(terminal, settings.frame.pace);
+  print_pace(terminal, settings.frame);
   const CampaignState state = run_campaign(settings, strategy, progress_on(terminal));
   terminal.clear_status();
 

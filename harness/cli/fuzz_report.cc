@@ -31,6 +31,8 @@ std::string progress_of_search(const CampaignState& state, const FoundClass* shr
     line +=
         fmt::format("  │ {} ×{}, seed {}", to_text(found.failure), with_commas(found.seeds.size()), found.first_seed);
   }
+  for (const auto& [seed, failure] : state.naming)
+    line += fmt::format("  │ seed {} has failed ({}); finding the faults that it needs", seed, to_text(failure));
   if (shrinking != nullptr) line += fmt::format("  │ shrinking {}", to_text(shrinking->failure));
   return line;
 }

@@ -35,6 +35,12 @@ bool is_in_range(uint64_t seed, const CampaignSettings& settings) {
   return settings.runs == 0 || seed - settings.first_seed < static_cast<uint64_t>(settings.runs);
 }
 
+std::expected<RunSettings, std::string> settings_of(uint64_t seed, const std::string& from,
+                                                    const CampaignSettings& settings, const SearchStrategy& strategy) {
+  return parse_origin(from).and_then(
+      [&](const SeedOrigin& origin) { return settings_of_seed(settings.frame, strategy, seed, origin); });
+}
+
 // The work of one worker process: every `settings.jobs`th seed from `first` on. If the strategy learns, it runs only
 // that seed, because the next one depends on what all workers have reported by then.
 int search_seeds(const CampaignSettings& settings, const SearchStrategy& strategy, uint64_t first,
@@ -68,13 +74,19 @@ class SeedSearch {
       naming_time_ +=
           (state_.search_time - before) * std::ranges::count_if(jobs_, [](const Job& job) { return !!job.unnamed; });
       if (settings_.first_only && !state_.found.empty() && !lower_seed_is_unfinished()) break;
+      state_.naming.clear();
+      for (const Job& job : jobs_) {
+        if (job.unnamed) state_.naming.emplace(job.seed, job.unnamed->failures.front());
+      }
       if (progress_) progress_(state_, nullptr);
       if (Clock::now() - saved_ >= kSaveInterval) save();
     }
     children_.kill_all();
+    state_.naming.clear();
     for (const Job& job : jobs_) {
       if (job.unnamed && (state_.found.empty() || !settings_.first_only)) seed_done(*job.unnamed, job.origin);
     }
+    keep_aborted_seed();
     if (cannot_run(1)) {
       CampaignState failed;
       failed.error = state_.why_aborted;
@@ -173,6 +185,22 @@ class SeedSearch {
     is_refused_ = report.stage == SeedReport::Stage::kRefused;
     state_.why_aborted = fmt::format("seed {}: {}", report.seed, report.error);
     state_.aborted_from = to_text(origin);
+  }
+
+  // Seeds keep no files, so the lowest one that has ended with an error runs again.
+  void keep_aborted_seed() {
+    if (state_.aborted_seeds.empty() || is_refused_ || settings_.directory.empty() || Signals::interrupted()) return;
+    const std::filesystem::path folder = settings_.directory / "error";
+    Children children;
+    children.start([&](const Report&) {
+      const auto run =
+          settings_of(state_.aborted_seeds.ranges().begin()->first, state_.aborted_from, settings_, strategy_);
+      if (run) keep_failed_run(*run, strategy_.system(), folder);
+      return 0;
+    });
+    while (children.any_running()) children.poll(kPollInterval);
+    if (std::error_code ignored; std::filesystem::exists(folder, ignored))
+      state_.why_aborted += fmt::format("\nIts faults and its logs are in {}", shown(folder));
   }
 
   void seed_done(const SeedReport& report, const SeedOrigin& origin) {
@@ -309,9 +337,7 @@ Smallest smallest_in(const checkers::Value& report) {
 // faults that this one needs.
 std::expected<NamedFinding, std::string> first_run_of(const FoundClass& found, const CampaignSettings& settings,
                                                       const SearchStrategy& strategy) {
-  auto run = parse_origin(found.from).and_then([&](const SeedOrigin& origin) {
-    return settings_of_seed(settings.frame, strategy, found.first_seed, origin);
-  });
+  auto run = settings_of(found.first_seed, found.from, settings, strategy);
   if (!run) return std::unexpected(run.error());
   if (!found.needed_faults) return with_needed_faults(*run, found.failure, strategy.system());
   return nemesis::parse_schedule(*found.needed_faults).transform([&](const nemesis::Schedule& needed) {

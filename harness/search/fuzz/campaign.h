@@ -66,9 +66,10 @@ struct CampaignState {
   std::map<std::string, int64_t> protected_from_removal, protected_from_change;
   std::chrono::nanoseconds virtual_time{0};
   std::chrono::nanoseconds search_time{0};
-  ProcessorTimes processor_times;  // empty unless the store is a database
-  std::vector<FoundClass> found;   // sorted by first seed, then by rank
-  std::vector<FoundClass> known;   // these are only counted
+  ProcessorTimes processor_times;           // empty unless the store is a database
+  std::vector<FoundClass> found;            // sorted by first seed, then by rank
+  std::vector<FoundClass> known;            // these are only counted
+  std::map<uint64_t, FailureClass> naming;  // seeds that have failed, and are being replayed to name their findings
   SearchCoverage coverage;
   SeedSet aborted_seeds;                  // those that ended with an error instead of a verdict
   std::string why_aborted, aborted_from;  // for the lowest of them: its error and its origin

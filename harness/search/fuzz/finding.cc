@@ -11,6 +11,7 @@
 #include "harness/base/system_calls.h"
 #include "harness/report/page/html_report.h"
 #include "harness/search/debug/post_mortem.h"
+#include "harness/session/possible_faults.h"
 #include "harness/session/protection.h"
 #include "harness/session/report_facts.h"
 #include "harness/session/results/artifacts.h"
@@ -132,6 +133,15 @@ std::expected<Played, std::string> play_and_keep(const RunSettings& settings, co
         keep_post_mortem({moments, played->history, played->clock_zero}, witness, system.traits(), replay, directory);
   if (!kept) return std::unexpected(kept.error());
   return std::move(*played);
+}
+
+void keep_failed_run(const RunSettings& settings, const System& system, const std::filesystem::path& directory) {
+  const auto planned = schedule_of(settings);
+  std::error_code error;
+  if (!planned || !std::filesystem::create_directories(directory, error)) return;
+  // Not schedule.txt, which would make it a finding for fuzz recheck.
+  (void)write_file(directory / "planned.txt", nemesis::to_text(executed_schedule(settings, {}, planned->faults)));
+  (void)play(settings, system, {.directory = directory});
 }
 
 std::expected<void, std::string> keep_schedule(const nemesis::Schedule& schedule,

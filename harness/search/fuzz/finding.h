@@ -18,6 +18,9 @@ std::expected<Played, std::string> play_and_keep(const RunSettings& settings, co
                                                  const FailureClass& failure, const std::filesystem::path& directory,
                                                  bool is_shrunk = false);
 
+// Runs `settings`, which have ended with an error, and leaves in the new `directory` their faults and the logs.
+void keep_failed_run(const RunSettings& settings, const System& system, const std::filesystem::path& directory);
+
 // Leaves in `directory` the smallest schedule so far, and removes the files of a run, which would not fit it.
 std::expected<void, std::string> keep_schedule(const nemesis::Schedule& schedule,
                                                const std::filesystem::path& directory);
