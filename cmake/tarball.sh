@@ -13,13 +13,15 @@ name=dynamocs-$(sed -n 's/^CMAKE_PROJECT_VERSION:STATIC=//p' "$build/CMakeCache.
 top=$work/$name libraries=$work/$name/lib/dynamocs
 cmake --install "$build" --prefix "$top" --component programs --strip >/dev/null
 mkdir -p "$libraries" "$top/share/doc/dynamocs/licences"
+strip "$libraries/libstdc++.so.6"
+cp /usr/share/doc/libstdc++6/copyright "$top/share/doc/dynamocs/licences/libstdc++6" # the same for every version
 
 while read -r -d '' program; do
   ldd "$program" >"$work/needed" 2>/dev/null || continue # it is linked statically, or a script
   # A library that comes from the system brings its own dependencies.
   of_archive=$(awk '$1 ~ /^libarchive/ { print $3 }' "$work/needed" | xargs --no-run-if-empty ldd)
   while read -r library _ path _; do
-    [[ $path == /* && ! $library =~ $from_system && $of_archive != *"$library"* ]] || continue
+    [[ $path == /* && ! -e $libraries/$library && ! $library =~ $from_system && $of_archive != *"$library"* ]] || continue
     cp --dereference "$path" "$libraries/$library"
     package=$(dpkg-query --search "*/$library" | head -1 | cut -d: -f1)
     cp "/usr/share/doc/$package/copyright" "$top/share/doc/dynamocs/licences/$package"
