@@ -119,11 +119,15 @@ install_packages() {
 # is_at_least VERSION COMMAND…: true if the first number that the command prints is that version or a later one.
 is_at_least() { [[ $("${@:2}" 2>/dev/null) =~ [0-9][0-9.]* ]] && printf '%s\n' "$1" "${BASH_REMATCH[0]}" | sort -CV; }
 
-# Debian 12 and 13 have older versions than the build needs.
+# install_toolchain [all]: Debian 12 and 13 have older versions than the build needs. With `all`, the tests are wanted too.
 install_toolchain() {
-  ! { is_at_least 16 g++ -dumpversion && is_at_least 4.4 cmake --version; } || return 0
-  say "the build needs GCC 16 and CMake 4.4 on the PATH; installing them from conda-forge into $toolchain"
-  quietly "$root/cmake/toolchain.sh" "$toolchain" || die "install GCC 16 and CMake 4.4, or micromamba (see docs/start/install.md)"
+  if is_at_least 16 g++ -dumpversion && is_at_least 4.4 cmake --version; then
+    [[ ${1:-} == all ]] && ! is_at_least 26 node --version || return 0
+  fi
+  local tools='GCC 16 and CMake 4.4'
+  [[ ${1:-} != all ]] || tools='GCC 16, CMake 4.4 and Node.js 26'
+  say "this needs $tools on the PATH; installing them from conda-forge into $toolchain"
+  quietly "$root/cmake/toolchain.sh" "$toolchain" || die "install $tools, or micromamba (see docs/start/install.md)"
   enter_environment
 }
 
@@ -217,7 +221,7 @@ build_release() {
       programs) install_packages run lab ;;
       all) install_packages run lab test ;;
     esac 9>&-
-    install_toolchain 9>&-
+    install_toolchain "$1" 9>&-
     [[ -x $release/bin/harness ]] || warn_of_obstacles
     # The stamp is made before the build, so that a file that changes during the build counts as newer.
     touch "$stamp.new"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests the set-up steps of bin/harness and bin/test on a fake machine. Its copy of the repository has little more than
-# those scripts. On its PATH, dpkg-query, apt-get, sudo, id, g++, cmake and ctest are fakes that log their calls.
+# those scripts. On its PATH, dpkg-query, apt-get, sudo, id, g++, node, cmake and ctest are fakes that log their calls.
 #
 #   setup_test.sh --list   prints the names of the tests
 #   setup_test.sh NAME     runs one; exits 0 if it passes
@@ -46,6 +46,9 @@ FAKE
 FAKE
   fake g++ <<'FAKE'
 echo "${FAKE_GCC:-16}"
+FAKE
+  fake node <<'FAKE'
+echo "${FAKE_NODE:-v26.0.0}"
 FAKE
   fake cmake <<'FAKE'
 [[ $1 != --version ]] || exec echo "cmake version ${FAKE_CMAKE:-4.4.0}"
@@ -181,6 +184,15 @@ AnOlderCompilerOrCMakeIsReplacedFromConda() {
   run env FAKE_GCC=17 FAKE_CMAKE=4.10.1 "$tree/bin/harness"
   expect_out "program"
   expect_no_call "micromamba"
+}
+
+OnlyTheTestsNeedNodeJs() {
+  fake micromamba <<<'exit 1'
+  run env FAKE_NODE=v20.20.2 "$tree/bin/harness"
+  expect_out "program"
+  run env FAKE_NODE=v20.20.2 "$tree/bin/test"
+  expect_status 255
+  expect_err "install GCC 16, CMake 4.4 and Node.js 26, or micromamba"
 }
 
 AToolchainThatWasFetchedForAPresetStaysOnThePath() {
