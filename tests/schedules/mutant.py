@@ -82,7 +82,7 @@ def build_mutant(build: Path, folder: Path, bugs: Path = FORMER_BUGS, optimised:
         originals = pool.map(lambda entry, output: compile_edited(entry, edited, output, optimised), entries, outputs)
         replacements = {original: str(output) for original, output in zip(originals, outputs) if original}
     # The linker takes nothing from a library that an object on its command line already defines.
-    link = shlex.split(commands.splitlines()[-1].removeprefix(": && ").removesuffix(" && :"))
+    link = shlex.split(commands.splitlines()[-1].split(" && ")[1])  # it stands between other commands
     link = [word for word in link if (build / word).resolve() not in replacements]
     place = link.index("-o")
     link[place : place + 2] = [*replacements.values(), "-o", str(program)]
