@@ -39,7 +39,7 @@ if(CCACHE)
     ${CCACHE})
 endif()
 # lld is optional too. It links in a fifth of the time.
-find_program(LLD ld.lld HINTS /usr/lib/llvm-22/bin)
+find_program(LLD ld.lld HINTS /usr/lib/llvm-19/bin)
 if(LLD)
   cmake_path(GET LLD PARENT_PATH folder_of_lld)
   add_link_options(-B${folder_of_lld} -fuse-ld=lld)
