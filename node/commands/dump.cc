@@ -1,6 +1,7 @@
 #include "node/commands/dump.h"
 
 #include <fmt/format.h>
+#include <algorithm>
 
 #include <nlohmann/json.hpp>
 
@@ -12,8 +13,9 @@ using DumpJson = nlohmann::ordered_json;
 
 // Keys and values are binary, and JSON has only text. So each byte becomes the character with the same number.
 std::string as_characters(std::string_view bytes) {
-  std::string text;
-  for (const char c : bytes) {
+  const auto beyond_ascii = std::ranges::find_if(bytes, [](unsigned char byte) { return byte >= 0x80; });
+  std::string text(bytes.begin(), beyond_ascii);  // most values end here, and may have a megabyte
+  for (const char c : std::string_view(beyond_ascii, bytes.end())) {
     const auto byte = static_cast<unsigned char>(c);
     if (byte >= 0x80) text += static_cast<char>(0xC0 | byte >> 6);
     text += static_cast<char>(byte & (byte >= 0x80 ? 0xBF : 0x7F));
