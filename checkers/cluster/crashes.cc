@@ -31,18 +31,14 @@ Anomaly anomaly_of(const NodeExit& exit) {
   return exit.report.empty() ? Anomaly::kCrash : Anomaly::kErrorReport;
 }
 
-std::string signature_by(const NodeExit& exit, const std::string& words) {
+std::string signature_of(const NodeExit& exit) {
   if (cause_of_exit(exit).kind != ExitCause::kProcess) return "";
   std::vector<std::string> parts = {exit.expected      ? ""
                                     : exit.signal != 0 ? fmt::format("signal {}", exit.signal)
                                                        : fmt::format("exit code {}", exit.code),
-                                    stable_words(words)};
+                                    stable_words(exit.error.empty() ? exit.message : exit.error)};
   std::erase(parts, "");
   return join(parts, ": ");
-}
-
-std::string signature_of(const NodeExit& exit) {
-  return signature_by(exit, exit.error.empty() ? exit.message : exit.error);
 }
 
 Text explained(const NodeExit& exit) {
@@ -89,8 +85,6 @@ std::string stable_words(const std::string& message) {
   std::erase(kept, "");
   return excerpt(join(kept, " "));
 }
-
-std::string earlier_signature(const NodeExit& exit) { return signature_by(exit, exit.message); }
 
 bool is_witness_of(const Witness& witness, const NodeExit& exit) {
   return witness.kind() == anomaly_of(exit) && witness.signature == signature_of(exit);

@@ -14,9 +14,6 @@ namespace checkers {
 // times and addresses.
 std::string stable_words(const std::string& message);
 
-// The signature that versions up to 0.6 gave to this exit, and that lists of known findings may still have.
-std::string earlier_signature(const NodeExit& exit);
-
 // Whether the checker `crashes` would report this exit with the anomaly and the signature of `witness` (crashes.cc).
 bool is_witness_of(const Witness& witness, const NodeExit& exit);
 

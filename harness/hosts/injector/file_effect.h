@@ -26,8 +26,6 @@ struct FileEffect {
   std::string next = {};     // kEnded: the call that it did not finish, as in "rename new", if that is known
   bool is_starting = false;  // kEnded: it had not begun to accept connections
   std::string node = {};
-
-  bool changes_a_name() const { return call == Call::kCreate || call == Call::kRename || call == Call::kUnlink; }
 };
 
 // The form in which harness-faults reports to the harness.
