@@ -404,11 +404,15 @@ def test_a_failed_assertion_on_a_host_makes_the_run_invalid(lab: Lab) -> None:
 
 @on_hosts(3, tier=pytest.mark.slow)
 def test_a_built_in_node_accepts_no_debug_command_from_others(lab: Lab) -> None:
+    def ask(commands: str) -> str:
+        return subprocess.run(["redis-cli", "-h", lab.address("db1"), "-p", "7000"], text=True, capture_output=True,
+                              input=commands).stdout
+
     harness = lab.start("run", *lab.flags(), "--nemesis", "none", "--time-limit", "10m", "--rate", "5")
     try:
-        await_true(lambda: lab.listens("db1", 7000), "the node listens")
-        said = subprocess.run(["redis-cli", "-h", lab.address("db1"), "-p", "7000"], text=True, capture_output=True,
-                              input="DEBUG STATS\nAUTH default guess\nDEBUG DUMP 0\nCONFIG GET debug*\n").stdout
+        # The agent listens on this port first, to prove that the hosts reach each other.
+        await_true(lambda: "PONG" in ask("PING\n"), "the node answers")
+        said = ask("DEBUG STATS\nAUTH default guess\nDEBUG DUMP 0\nCONFIG GET debug*\n")
     finally:
         harness.send_signal(signal.SIGINT)
         harness.communicate()
