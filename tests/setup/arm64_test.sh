@@ -35,8 +35,8 @@ same_run() {
 same_run --workload register --lin --nemesis partition,kill
 same_run --workload counter --nemesis pause --bug double-increment
 same_run --workload cart --nemesis partition --merge last-write-wins
-# The lab's nodes ask the harness for their timers, so they need no virtual time.
-same_run --workload retried-counter --nemesis partition --nodes 3 --rate 20 --target maelstrom \
+# The lab's nodes ask the harness for their timers, so they need no virtual time. qemu-user has no Landlock to confine them.
+DYNAMOCS_MAY_CHANGE=/ same_run --workload retried-counter --nemesis partition --nodes 3 --rate 20 --target maelstrom \
   --bin "$tree/lab/03-count-once/solutions/python/node.py"
 
 histories=("$tree"/tests/checkers/{histories/bad/*.jsonl,corpus/{transactions/*.jsonl,etcd/*1.log,knossos/cas-register/bad/*}})
