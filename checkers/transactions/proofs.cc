@@ -48,6 +48,8 @@ std::string first_difference(const List& one, const List& other) {
 
 // Builds the text of a proof. It names the transactions A, B …, and tracks which of their reads and writes are
 // mentioned.
+// A transaction gets its letter when it is first mentioned. So a Text that mentions several takes braces, which
+// evaluate its arguments from left to right with every compiler.
 class Cast {
  public:
   explicit Cast(const Steps& steps) : steps_(steps) {}
@@ -146,10 +148,13 @@ class Reason {
         return steps_.on_lists ? missed(from, to) : replaced(from, to);
       default:
         if (!steps_.began_after(to, from))  // the history has no real time
-          return Text("{} came before {} in the same process", proof_.letter(from), proof_.letter(to));
-        return Text("{} was answered at {}, before {} began at {}{}", proof_.letter(from),
-                    moment(steps_.all[from].returned()), proof_.letter(to), moment(steps_.all[to].called()),
-                    edge == Edge::kProcess ? " in the same process" : "");
+          return Text{"{} came before {} in the same process", proof_.letter(from), proof_.letter(to)};
+        return Text{"{} was answered at {}, before {} began at {}{}",
+                    proof_.letter(from),
+                    moment(steps_.all[from].returned()),
+                    proof_.letter(to),
+                    moment(steps_.all[to].called()),
+                    edge == Edge::kProcess ? " in the same process" : ""};
     }
   }
 
@@ -187,7 +192,7 @@ class Reason {
       return version != kNone && steps_.versions[version].writer == writer;
     });
     if (read == steps.size()) return shown_within(writer, reader);
-    return Text("{} shows {}", proof_.read(reader, read), proof_.write(version));
+    return Text{"{} shows {}", proof_.read(reader, read), proof_.write(version)};
   }
 
   // For causality, an element in the middle of a list counts as well.
@@ -199,7 +204,7 @@ class Reason {
         return !step.write && step.key == write.key && step.what < kOdd && step.what >= place;
       });
       if (place > 0 && read < steps.size())
-        return Text("{} shows {}", proof_.read(reader, read), proof_.write(write.what));
+        return Text{"{} shows {}", proof_.read(reader, read), proof_.write(write.what)};
     }
     return "of what was read";
   }
@@ -220,7 +225,7 @@ class Reason {
       return false;
     });
     if (read == steps.size()) return "";
-    return Text("{} misses {}", proof_.read(reader, read), proof_.write(version));
+    return Text{"{} misses {}", proof_.read(reader, read), proof_.write(version)};
   }
 
   // The first transaction that read at least `length` elements of a list, and the step of that read.
@@ -236,7 +241,7 @@ class Reason {
   Text overwritten(uint32_t first, uint32_t second) {
     for (const auto& [earlier, later] : supposed_) {
       if (steps_.versions[earlier].writer == first && steps_.versions[later].writer == second)
-        return Text("{} precedes {}", proof_.write(earlier), proof_.write(later));
+        return Text{"{} precedes {}", proof_.write(earlier), proof_.write(later)};
     }
     for (const Step& one : steps_.of(first)) {
       for (const Step& other : steps_.of(second)) {
@@ -250,7 +255,7 @@ class Reason {
         const auto [reader, read] =
             is_in_sequel ? std::pair(sequel.reader, sequel.step) : first_to_show(one.key, std::max(place, next));
         const bool shows_both = next > 0 || (is_in_sequel && theirs != sequel.versions.end());
-        const Text writes = Text("{} precedes {}", proof_.write(one.what), proof_.write(other.what));
+        const Text writes = Text{"{} precedes {}", proof_.write(one.what), proof_.write(other.what)};
         return Text("{}, as {} {}", writes, proof_.read(reader, read),
                     shows_both ? "shows" : "shows by containing the first element but not the second");
       }
@@ -274,8 +279,8 @@ class Reason {
         if (read == kNone || same == kNone || !write.write || write.key != step.key) continue;
         const Text shows = proof_.read(reader, read);
         proof_.step(writer, same);
-        return Text("{} misses {} ({} read the same value, and then overwrote it)", shows, proof_.write(write.what),
-                    proof_.letter(writer));
+        return Text{"{} misses {} ({} read the same value, and then overwrote it)", shows, proof_.write(write.what),
+                    proof_.letter(writer)};
       }
     }
     return "of what was read";
@@ -411,7 +416,7 @@ class Argument {
       const uint32_t from = hops[i].from, to = hops[(i + 1) % hops.size()].from;
       const Text why = reason_.because(from, to, hops[i].edge);
       const char* opening = i + 1 == hops.size() ? "Yet " : i == 0 ? "Then " : "";
-      const Text order = Text("{} is before {}", proof_.letter(from), proof_.letter(to));
+      const Text order = Text{"{} is before {}", proof_.letter(from), proof_.letter(to)};
       say(Text("{}{}, because {}", opening, order, why),
           Text("{}{}, as above", i + 1 == hops.size() ? "yet " : "", order));
     }
@@ -470,20 +475,20 @@ Witness witness_of(const Steps& steps, const Flaw& anomaly) {
   Text because;
   switch (anomaly.kind) {
     case Anomaly::kDuplicateElements:
-      because = Text("{} shows {} more than once.", proof.read(a, anomaly.step), proof.write(anomaly.version));
+      because = Text{"{} shows {} more than once.", proof.read(a, anomaly.step), proof.write(anomaly.version)};
       break;
     case Anomaly::kSkippedAppend:
       because = proof.read(a, anomaly.step);
-      because += Text(" shows {}.\n{} came first, yet the list does not show it before that element.",
-                      proof.write(anomaly.version), proof.write(steps.versions[anomaly.version].previous));
+      because += Text{" shows {}.\n{} came first, yet the list does not show it before that element.",
+                      proof.write(anomaly.version), proof.write(steps.versions[anomaly.version].previous)};
       break;
     case Anomaly::kG1a:
-      because = Text("{} shows {}, which failed and so never happened.", proof.read(a, anomaly.step),
-                     proof.write(anomaly.version));
+      because = Text{"{} shows {}, which failed and so never happened.", proof.read(a, anomaly.step),
+                     proof.write(anomaly.version)};
       break;
     case Anomaly::kDirtyUpdate:
-      because = Text("{} shows {}, which includes what {} appended before it failed.", proof.read(a, anomaly.step),
-                     proof.write(anomaly.version), proof.letter(anomaly.second));
+      because = Text{"{} shows {}, which includes what {} appended before it failed.", proof.read(a, anomaly.step),
+                     proof.write(anomaly.version), proof.letter(anomaly.second)};
       break;
     case Anomaly::kGarbageRead:
       because = Text("{} shows {}, which nobody had written.", proof.read(a, anomaly.step),
@@ -491,15 +496,15 @@ Witness witness_of(const Steps& steps, const Flaw& anomaly) {
                                             : steps.words(a, anomaly.step)[2]));
       break;
     case Anomaly::kG1b:
-      because = Text("{} shows {}, but not the later write of {} to the same key.", proof.read(a, anomaly.step),
-                     proof.write(anomaly.version), proof.letter(anomaly.second));
+      because = Text{"{} shows {}, but not the later write of {} to the same key.", proof.read(a, anomaly.step),
+                     proof.write(anomaly.version), proof.letter(anomaly.second)};
       break;
     case Anomaly::kFutureRead:
       for (uint32_t i = 0; i <= anomaly.step; ++i) {
         if (steps.of(a)[i].key == key) proof.step(a, i);
       }
-      because = Text("{} read its own future write: {} came after the read that returned its value.", proof.letter(a),
-                     proof.write(anomaly.version));
+      because = Text{"{} read its own future write: {} came after the read that returned its value.", proof.letter(a),
+                     proof.write(anomaly.version)};
       break;
     case Anomaly::kIncompatibleOrder: {
       const Longest& longest = steps.longest[key];
@@ -524,8 +529,8 @@ Witness witness_of(const Steps& steps, const Flaw& anomaly) {
       }
       break;
     default:
-      because = Text("{} contradicts what {} itself had read or written before.", proof.read(a, anomaly.step),
-                     proof.letter(a));
+      because = Text{"{} contradicts what {} itself had read or written before.", proof.read(a, anomaly.step),
+                     proof.letter(a)};
       for (uint32_t i = 0; i < anomaly.step; ++i) {
         if (steps.of(a)[i].key == key) proof.step(a, i);
       }
