@@ -38,3 +38,8 @@ compile_as(cold harness-bench)
 add_executable(buggy-node nodes/kafka.cc nodes/main.cc nodes/node.cc nodes/raft.cc nodes/transactor.cc)
 target_link_libraries(buggy-node PRIVATE nlohmann_json::nlohmann_json)
 target_include_directories(buggy-node PRIVATE ${CMAKE_SOURCE_DIR})
+
+# A store for a target file, with known bugs that damage only a follower.
+add_executable(raft-server
+  raft_server/follower.cc raft_server/leader.cc raft_server/log.cc raft_server/main.cc raft_server/network.cc raft_server/raft.cc)
+target_include_directories(raft-server PRIVATE ${CMAKE_SOURCE_DIR})
