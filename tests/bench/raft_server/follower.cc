@@ -1,19 +1,31 @@
-// How a follower takes entries and snapshots from its leader.
-#include <algorithm>
+// How a follower takes entries and snapshots from its leader, and whether it may stand for election.
+#include <unistd.h>
 
+#include <algorithm>
+#include <cstdio>
+
+#include "tests/bench/raft_server/check.h"
 #include "tests/bench/raft_server/raft.h"
 
 namespace raft_server {
 
 // Committed entries are the same on all nodes, so they are neither compared nor replaced.
 void Raft::on_append(const Message& message) {
+  if (distrusts_log_) return;
   if (message.index > commit_ && !log_.has(message.index, message.index_term)) {
     return send(leader_, {.type = Message::kRejected, .index = possible_match(message.index), .round = message.round});
   }
   int64_t matched = message.index;
   for (const auto& entry : message.entries) {
     ++matched;
-    if (matched > commit_ && !log_.has(matched, entry.term)) log_.put(matched, entry);
+    if (matched <= commit_ || log_.has(matched, entry.term)) continue;
+    // A guard against the truncation of committed entries looks at the leader's commit index instead of this node's.
+    // It takes the log for corrupt, and leaves it alone until the next restart.
+    if (bug_ == Bug::kStopsAppending && matched <= std::min(log_.last_index(), message.commit)) {
+      distrusts_log_ = true;
+      return;
+    }
+    log_.put(matched, entry);
   }
   int64_t limit = matched;
   // The log may go on with entries of a former leader, which were never committed.
@@ -44,6 +56,14 @@ void Raft::on_snapshot(const Message& message) {
   }
   commit_ = std::max(commit_, message.index);
   send(leader_, {.type = Message::kAccepted, .index = message.index, .round = message.round});
+}
+
+bool Raft::recover_eligibility(const std::string& folder) const {
+  if (bug_ != Bug::kNeverCampaigns) return true;
+  // It sets aside a snapshot that a crash left unfinished, and will not lead while that is there. Nothing removes it.
+  const std::string unfinished = folder + "/log.new", aside = folder + "/log.unfinished";
+  if (access(unfinished.c_str(), F_OK) == 0) check(std::rename(unfinished.c_str(), aside.c_str()), "rename");
+  return access(aside.c_str(), F_OK) != 0;
 }
 
 }  // namespace raft_server

@@ -10,7 +10,9 @@ int main(int argc, char** argv) {
   const std::map<std::string, Bug> bugs{{"none", Bug::kNone},
                                         {"commits-stale", Bug::kCommitsStale},
                                         {"refuses-snapshot", Bug::kRefusesSnapshot},
-                                        {"merges-snapshot", Bug::kMergesSnapshot}};
+                                        {"merges-snapshot", Bug::kMergesSnapshot},
+                                        {"stops-appending", Bug::kStopsAppending},
+                                        {"never-campaigns", Bug::kNeverCampaigns}};
   const auto usage = [&bugs] {
     std::fputs("usage: raft-server NUMBER IP:PORT,... FOLDER BUG\nNUMBER counts the addresses from 1. BUG is one of:",
                stderr);

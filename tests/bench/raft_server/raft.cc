@@ -20,6 +20,7 @@ Raft::Raft(int64_t self, const Words& addresses, const std::string& folder, Bug 
     if (node != self_) peers_[node] = {};
   }
   state_.load(log_.snapshot().state);
+  is_eligible_ = recover_eligibility(folder);
   uint32_t seed = 0;
   check(getrandom(&seed, sizeof seed, 0), "getrandom");
   random_.seed(seed);
@@ -109,8 +110,9 @@ void Raft::on_vote(int64_t voter) {
 }
 
 void Raft::start_election() {
-  role_ = Role::kCandidate;
   leader_ = 0;
+  if (!is_eligible_) return reset_election_timer();
+  role_ = Role::kCandidate;
   voters_.clear();
   log_.set_term(log_.term() + 1, self_);
   log_.sync();  // first, so that a slow disk does not use up the time for the election

@@ -10,7 +10,7 @@
 
 namespace raft_server {
 
-enum class Bug { kNone, kCommitsStale, kRefusesSnapshot, kMergesSnapshot };
+enum class Bug { kNone, kCommitsStale, kRefusesSnapshot, kMergesSnapshot, kStopsAppending, kNeverCampaigns };
 
 class Raft {
  public:
@@ -72,6 +72,7 @@ class Raft {
   void on_append(const Message& message);
   void on_snapshot(const Message& message);
   int64_t possible_match(int64_t rejected) const;
+  bool recover_eligibility(const std::string& folder) const;
 
   int64_t self_;
   Bug bug_;
@@ -84,7 +85,9 @@ class Raft {
   int64_t commit_;
   int64_t applied_;
   int64_t round_ = 0;
-  Clock::time_point timer_;  // a leader's next heartbeat, or else the next election
+  bool distrusts_log_ = false;  // only with Bug::kStopsAppending
+  bool is_eligible_ = true;     // false only with Bug::kNeverCampaigns
+  Clock::time_point timer_;     // a leader's next heartbeat, or else the next election
   std::set<int64_t> voters_;
   std::map<int64_t, Progress> peers_;
   std::map<int64_t, ConnectionId> writers_;  // by the index of their entry
