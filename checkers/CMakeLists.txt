@@ -110,6 +110,7 @@ warm_sources(checkers
   durability/list_end.cc
   durability/recovery.cc
   durability/register_end.cc
+  durability/tour.cc
   findings/anomaly.cc
   findings/proof.cc
   judge/advice.cc

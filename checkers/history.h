@@ -62,9 +62,14 @@ inline constexpr std::string_view kNoFinalReads = "no-final-reads";
 // the name of the phase in which it does.
 inline constexpr std::string_view kQuietRound = "quiet-round";
 
-// True for the invocations that a schedule lists. Final reads and the quiet round are part of every run instead.
+// The name of the phase in which one node after another is cut off (durability/tour.h), and of the field that marks its
+// writes. The phases "heal" and "final-reads" follow it once more.
+inline constexpr std::string_view kTour = "tour";
+
+// True for the invocations that a schedule lists. The harness adds final reads, the tour and the quiet round itself.
 inline bool is_of_main_phase(const Event& invocation) {
-  return !invocation.fields["final"].boolean() && !invocation.fields["quiet"].boolean();
+  const Value& fields = invocation.fields;
+  return !fields["final"].boolean() && !fields["quiet"].boolean() && !fields[kTour].boolean();
 }
 
 // The first record of a history: the settings under which the history was recorded.
@@ -208,7 +213,7 @@ struct History {
   std::vector<std::string> notes;  // warnings of the file reader, as sentences; they do not prevent checking
   std::vector<Stall> stalls = {};  // when timers were noticeably late; older histories do not say
 
-  std::optional<Nanos> phase_time(std::string_view name) const;  // when the first phase of this name began
+  std::optional<Nanos> phase_time(std::string_view name) const;  // when the latest phase of this name began
   std::vector<Nanos> final_read_rounds() const;                  // when each round of final reads began
   // The lateness of the worst stall that can have had an effect between these times.
   Nanos lateness_during(Nanos from, Nanos until) const;

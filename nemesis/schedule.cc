@@ -17,7 +17,7 @@ using Id = FaultEvent::Action;
 using Operands = Action::Operands;
 using Words = std::vector<std::string>;
 
-constexpr std::string_view kAtAck = "at-ack", kOnce = "once", kOn = "on";
+constexpr std::string_view kAtAck = "at-ack", kOnce = "once", kOn = "on", kEnd = "@end", kTourWord = "tour";
 
 // The version of the schedule format. The version is written as a comment after the header, so that older programs
 // ignore it. A schedule without that comment has version 1.
@@ -407,6 +407,7 @@ std::string to_text(const Schedule& schedule) {
     text += to_line(operation) + "\n";
   }
   for (; fault != schedule.faults.end(); ++fault) text += to_line(*fault) + "\n";
+  if (!schedule.tour.empty()) text += fmt::format("{} {} {}\n", kEnd, kTourWord, fmt::join(schedule.tour, " "));
   return text;
 }
 
@@ -430,6 +431,12 @@ std::expected<Schedule, std::string> parse_schedule(std::string_view bytes) {
       } else if (schedule.header.empty()) {
         schedule.header = fmt::format("{}", fmt::join(comment, " "));
       }
+      continue;
+    }
+    if (words[0] == kEnd || (words.size() > 1 && words[1] == kTourWord)) {
+      if (words.size() < 3 || words[0] != kEnd || words[1] != kTourWord || !schedule.tour.empty())
+        return at_line("a tour is one line with the names of nodes, as in: @end tour n1 n2 n3");
+      schedule.tour.assign(words.begin() + 2, words.end());
       continue;
     }
     const auto time = parse_time(words[0]);

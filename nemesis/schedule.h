@@ -9,6 +9,7 @@
 //   @4.000s heal
 //   @5.250s kill n2 n4
 //   @6.000s restart n2 n4
+//   @end tour n1 n2 n3                         the healed cluster must work without each of these nodes
 //
 // Times count from the start of the main phase, with a precision of one millisecond.
 #pragma once
@@ -37,6 +38,7 @@ struct Schedule {
   std::string header;  // the schedule's first comment without the leading "# ", or empty
   std::vector<FaultEvent> faults;
   std::vector<OperationEvent> operations;
+  std::vector<std::string> tour = {};  // the nodes that the tour may cut off; empty if the run has no tour
 };
 std::string to_line(const FaultEvent& event);
 // Writes faults and operations sorted by time. At equal times, faults come first.

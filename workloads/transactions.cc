@@ -45,7 +45,7 @@ class Transactions : public Workload {
         picker_(load.keys_at_once, load.run_length),
         recent_(in_use_.size()),
         written_once_(are_short() ? 4 : 1),
-        last_key_(load.zeros ? -1 : 0) {}
+        last_key_(load.shape.keys_before - (load.zeros ? 1 : 0)) {}
 
   Operation next(int64_t process, Random& random) override {
     List steps;

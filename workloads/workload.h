@@ -60,6 +60,7 @@ struct Operation {
   bool around = false;  // a pipelined read that is also sent twice before that operation; those replies are dropped
   bool final = false;
   bool quiet = false;  // part of the quiet round
+  bool tour = false;   // a write of the tour
   int padding = 0;     // the store gets each string with so many more bytes than the history shows
 };
 

@@ -43,10 +43,9 @@ Nanos History::lateness_at_end() const {
 }
 
 std::optional<Nanos> History::phase_time(std::string_view name) const {
-  for (const Phase& phase : phases) {
-    if (phase.name == name) return phase.time;
-  }
-  return std::nullopt;
+  const auto latest =
+      std::find_if(phases.rbegin(), phases.rend(), [name](const Phase& each) { return each.name == name; });
+  return latest == phases.rend() ? std::nullopt : std::optional(latest->time);
 }
 
 std::vector<Nanos> History::final_read_rounds() const {

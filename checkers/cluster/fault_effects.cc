@@ -12,6 +12,7 @@
 #include "checkers/common/looks.h"
 #include "checkers/common/members.h"
 #include "checkers/common/missed_faults.h"
+#include "checkers/durability/tour.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 
@@ -233,14 +234,14 @@ void judge_reach_of_cuts(const CheckerInput& input, Result& result) {
 }  // namespace
 
 bool has_measured_faults(const CheckerInput& input) {
-  const std::vector<const Event*>& records = input.operations.faults();
+  const std::vector<const Event*> records = faults_before_tour(input);
   return input.history.test.needs_faults || std::any_of(records.begin(), records.end(), [](const Event* record) {
            return deciding_measure(*record) != nullptr || has_missed(*record);
          });
 }
 
 Result check_fault_effects(const CheckerInput& input) {
-  const FaultEffects effects = effects_in(input.operations.faults());
+  const FaultEffects effects = effects_in(faults_before_tour(input));
   Result result = result_of("faults", std::string(kFaultsPromise));
   result.conclude({"faults that had an effect", effects.effective()}, false);
   if (!input.history.test.needs_faults) result.verdict = Verdict::kReported;

@@ -9,6 +9,8 @@ inline constexpr std::string_view kTableRecord = "routing-table";  // which rout
 inline constexpr std::string_view kProbeRecord = "probe";          // whether a node answered after the last fault
 // The record that says whether some node accepted a write after the final reads.
 inline constexpr std::string_view kWriteProbeRecord = "write-probe";
+// The record that says whether the store accepted a write while a tour had cut one node off.
+inline constexpr std::string_view kTourStopRecord = "tour-stop";
 // The record that holds a fault's measured effect, such as a count of evictions, if no other record ends that fault.
 inline constexpr std::string_view kMeasurementRecord = "measurement";
 inline constexpr std::string_view kMessagesRecord = "messages";    // how many messages Maelstrom's nodes have sent
@@ -20,7 +22,8 @@ inline constexpr std::string_view kOutsideFilesRecord = "outside-files";
 // True if a nemesis record with this `f` is an observation of the nodes, not a fault.
 constexpr bool is_look(std::string_view f) {
   return f == kTableRecord || f == kProbeRecord || f == kWriteProbeRecord || f == kMeasurementRecord ||
-         f == kMessagesRecord || f == kSkippedRecord || f == kAssertionRecord || f == kOutsideFilesRecord;
+         f == kMessagesRecord || f == kSkippedRecord || f == kAssertionRecord || f == kOutsideFilesRecord ||
+         f == kTourStopRecord;
 }
 
 }  // namespace checkers

@@ -29,12 +29,15 @@ Outcome outcome_of(const Operation& operation) {
   return Outcome::kInfo;
 }
 
-// Early reads, and all rounds of final reads but the last, are ordinary reads: the store had not settled yet.
+// Early reads, and all rounds of final reads but the last, are ordinary reads: the store had not settled yet, or a tour
+// has written since. A run that was stopped during its tour has no final reads.
 void keep_last_final_reads(const History& history, std::vector<Operation>& operations) {
   const std::vector<Nanos> rounds = history.final_read_rounds();
-  if (rounds.size() < 2 && !history.phase_time("early-reads")) return;
+  const std::optional<Nanos> tour = history.phase_time(kTour);
+  if (rounds.size() < 2 && !history.phase_time("early-reads") && !tour) return;
+  const bool has_last_round = !rounds.empty() && rounds.back() > tour.value_or(Nanos::min());
   for (Operation& operation : operations)
-    operation.may_be_final &= !rounds.empty() && operation.start() >= rounds.back();
+    operation.may_be_final &= has_last_round && operation.start() >= rounds.back();
 }
 
 std::optional<DataKind> kind_meant_by(const std::vector<std::string>& checkers) {

@@ -12,6 +12,7 @@
 #include "checkers/common/members.h"
 #include "checkers/common/starved.h"
 #include "checkers/durability/key_ends.h"
+#include "checkers/durability/tour.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 #include "checkers/semantics/kind_rules.h"
@@ -195,7 +196,8 @@ void note_unread(const CheckerInput& input, const std::set<std::string>& answeri
   }
   const KindRules& rules = rules_of(input.history.test);
   if (rules.opaque) result.leave_out(Gap::kWritesAfterFaults, std::ssize(answering));
-  result.leave_out(Gap::kSettleTime, std::ssize(input.history.final_read_rounds()) - 1);
+  const int64_t heals = std::max<int64_t>(1, std::ranges::count(input.history.phases, "heal", &Phase::name));
+  result.leave_out(Gap::kSettleTime, std::ssize(input.history.final_read_rounds()) - heals);
   if (rules.exclusive) return result.leave_out(Gap::kHeldLocks, other_keys);
   std::vector<std::string> idle = members_at_end(input.history);
   std::erase_if(idle, [&answering](const std::string& node) { return answering.contains(node); });
@@ -237,11 +239,13 @@ Result check_recovery(const CheckerInput& input) {
   if (input.history.test.workload.empty())
     return result.refuse({Unknown::kOtherData, "only the harness's own histories record when the faults ended"});
   std::map<std::string, KeyRecovery> keys;
-  std::set<std::string> answering;  // the nodes that answered a final read
+  std::set<std::string> answering;  // the nodes that answered a final read, also before or during a tour
+  const bool has_tour = input.history.phase_time(kTour).has_value();
   ProgressMeter progress(input.options, "recovery", input.operations.all().size());
   for (const Operation& operation : input.operations.all()) {
     if (!progress.advance()) return result;
-    if (operation.final() && operation.ok()) answering.insert(operation.answering_node());
+    const bool is_at_the_end = operation.final() || (has_tour && operation.field("final").boolean());
+    if (is_at_the_end && operation.ok()) answering.insert(operation.answering_node());
     note_keys(operation, keys);
   }
 
@@ -290,6 +294,7 @@ Result check_recovery(const CheckerInput& input) {
     result.conclude({"keys answered at the end", answered});
     result.summary = fmt::format("{} could still be read at the end of the run", count(answered, "key"));
     note_unread(input, answering, std::ssize(keys) - answered, result);
+    check_tour(input, excuse ? excuse->why : "", findings, result);
   }
   result.details.set("unanswered", std::move(named));
   findings.move_into(result);

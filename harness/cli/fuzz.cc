@@ -7,6 +7,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <thread>
 #include <utility>
@@ -144,6 +145,11 @@ std::expected<SwarmFrame, std::string> frame_of(TypedFlags flags, std::vector<st
     if (*mode == Mode::kLin && frame.workload.empty() && frame.program.empty()) frame.workload = "register";
   }
   if (auto taken = take_duration(flags, "time-limit", frame.time_limit); !taken) return std::unexpected(taken.error());
+  if (take_flag(flags, "tour")) frame.has_tours = true;
+  if (take_flag(flags, "no-tour")) {
+    if (frame.has_tours) return std::unexpected(std::string("--tour and --no-tour exclude each other"));
+    frame.has_tours = false;
+  }
   frame.flags = std::move(flags);
   if (frame.program.empty()) {
     if (!frame.flags.contains("storage")) return frame;
@@ -237,6 +243,19 @@ void print_plan(Terminal& terminal, const FuzzSetup& setup) {
   }
 }
 
+void print_tours(Terminal& terminal, const Pace& pace) {
+  std::map<std::vector<std::string>, std::vector<std::string>> workloads;  // by tour
+  for (const auto& [workload, nodes] : pace.tours) workloads[nodes].push_back(workload);
+  for (const auto& [nodes, names] : workloads) {
+    const std::string under = workloads.size() > 1 ? fmt::format("under {}, ", fmt::join(names, ", ")) : "";
+    const std::string text =
+        nodes.empty() ? "a new cluster accepted no write while any one node was cut off, so seeds have no tour"
+                      : fmt::format("a new cluster works without any one of {}, so seeds end with a tour of these",
+                                    fmt::join(nodes, ", "));
+    terminal.print_line("  " + wrap(under + text, 4, terminal.width()));
+  }
+}
+
 void print_pace(Terminal& terminal, const SwarmFrame& frame) {
   const Pace& pace = frame.pace;
   if (const size_t sites = pace.crash_sites.size(); sites > 0) {
@@ -248,6 +267,8 @@ void print_pace(Terminal& terminal, const SwarmFrame& frame) {
         "  by what they cost in a first run, an episode gets about {} operations from {} clients", pace.operations,
         frame.flags.contains("concurrency") ? frame.flags.at("concurrency") : std::to_string(pace.clients)));
   }
+  print_tours(terminal, pace);
+  if (pace.alone) terminal.print_line("  the store also works with one node, so some seeds crash such a node");
   for (const auto& [wrapper, program] : pace.wrappers) {
     print_facts(terminal,
                 {{"note", defused(fmt::format("{} is a wrapper, which makes each of its starts slower. Name {} in the "

@@ -12,7 +12,9 @@
 #include "harness/cli/flags.h"
 #include "harness/cli/own_run.h"
 #include "harness/cli/series.h"
+#include "harness/report/progress.h"
 #include "harness/search/fuzz/repeatable.h"
+#include "harness/session/trial_tour.h"
 #include "harness/settings/schedule_file.h"
 #include "harness/systems/all.h"
 
@@ -72,6 +74,26 @@ std::string difference_when_repeated(const RunSettings& settings, const System& 
   return first_difference(settings, system, said, enough, listen);
 }
 
+// Obeys --tour.
+std::expected<void, RunError> add_tour(RunSettings& settings, const System& system, Terminal& terminal) {
+  if (!settings.wants_tour || !tour_of(settings).empty()) return {};
+  terminal.print_line("  for the tour, a first run without faults finds out which nodes the store can do without");
+  Progress progress(terminal, Detail::kBrief);
+  RunWatcher watcher;
+  watcher.state = std::bind_front(&Progress::update, &progress);
+  auto nodes = dispensable_nodes(settings, system, watcher);
+  terminal.clear_status();
+  if (!nodes)
+    return std::unexpected(RunError{nodes.error().exit_code, "--tour: the first run failed: " + nodes.error().message});
+  if (nodes->empty()) {
+    return std::unexpected(
+        RunError{kBadArguments,
+                 "--tour has no effect: even a new cluster accepts no write while any one of its nodes is cut off"});
+  }
+  tour_of(settings) = std::move(*nodes);
+  return {};
+}
+
 // Runs the test. If the programs cannot run on virtual time, reruns it in real time, provided the settings allow that.
 std::expected<RunResult, RunError> run_with_fallback(const RunSettings& settings, const System& system,
                                                      Terminal& terminal, SteadyClock::time_point began) {
@@ -123,6 +145,8 @@ int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::str
   Signals signals;
   Terminal terminal(settings.json ? stderr : stdout);
   try {
+    if (auto added = add_tour(settings, *system, terminal); !added)
+      return complain(added.error().exit_code, added.error().message);
     auto result = run_with_fallback(settings, *system, terminal, began);
     mark_as_own(result ? result->directory : result.error().directory, all_flags(settings));
     if (!result) return complain(result.error().exit_code, result.error().message);

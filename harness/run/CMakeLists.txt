@@ -34,9 +34,11 @@ cold_sources(harness_lib
   members/member_commands.cc
   members/members.cc
   members/stalled_changes.cc
+  phases/absences.cc
   phases/integrity.cc
   phases/node_exits.cc
   phases/probe.cc
   phases/recovery.cc
   phases/startup.cc
+  phases/tour.cc
   phases/write_probe.cc)

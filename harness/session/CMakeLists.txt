@@ -26,4 +26,5 @@ cold_sources(harness_lib
   testbeds/server_testbed.cc
   results/store.cc
   store_assertions.cc
-  results/stored_run.cc)
+  results/stored_run.cc
+  trial_tour.cc)

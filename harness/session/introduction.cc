@@ -99,6 +99,9 @@ void print_introduction(Terminal& terminal, const RunSettings& settings, const S
   }
   facts.front() = {"cluster", cluster_text(settings, system)};
   facts.insert(facts.end(), {{"hosts", hosts.describe()}, {"clients", clients_text(settings)}});
+  if (!tour_of(settings).empty())
+    facts.push_back(
+        {"tour", "at the end, the store must accept writes without any one of " + checkers::join(tour_of(settings))});
   if (!settings.verbose) return print_facts(terminal, facts);
   facts.insert(facts.end(),
                {{"look inside", system.traits().serves_outside ? ports_text(hosts) : ""}, {"store", shown(directory)}});

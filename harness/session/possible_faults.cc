@@ -22,12 +22,20 @@ std::vector<std::string> nemeses_that_draw(nemesis::FaultEvent::Action action, s
 
 std::expected<nemesis::Schedule, std::string> schedule_of(const RunSettings& settings) {
   if (settings.schedule) return *settings.schedule;
-  if (settings.given_faults) return nemesis::Schedule{"", *settings.given_faults, {}};
-  return nemesis::draw_schedule(nemesis_settings(settings));
+  if (settings.given_faults) return nemesis::Schedule{"", *settings.given_faults, {}, settings.given_tour};
+  auto drawn = nemesis::draw_schedule(nemesis_settings(settings));
+  if (drawn) drawn->tour = settings.given_tour;
+  return drawn;
 }
 
 std::expected<std::vector<std::string>, std::string> leave_out_impossible(RunSettings& settings,
                                                                           nemesis::Schedule& schedule, Hosts& hosts) {
+  if (!schedule.tour.empty()) {
+    for (const auto action : {nemesis::FaultEvent::Action::kPartition, nemesis::FaultEvent::Action::kCutClients}) {
+      if (const Hosts::Status prepared = hosts.prepare(action); !prepared)
+        return std::unexpected("a tour is not possible here: " + prepared.error());
+    }
+  }
   std::set<nemesis::FaultEvent::Action> actions;
   for (const nemesis::FaultEvent& fault : schedule.faults) actions.insert(fault.action);
   std::vector<std::string> refusals;

@@ -47,7 +47,10 @@ RunPlan run_plan(const RunSettings& settings, const System& system) {
                                 ? test.guarantees && test.has(checkers::kQuietRound)
                                 : checkers::may_undo_writes(test);
   plan.load.single_writes = hides_losses && !rules_of(test).overwrites;
-  if (!has_final_reads(settings)) {
+  if (settings.calibrates_tour) {
+    plan.settling.clear();
+    plan.recovery = {RecoveryStep::kTrialTour};
+  } else if (!has_final_reads(settings)) {
     plan.settling.clear();
     plan.recovery.clear();
   } else if (!settings.schedule && !plan.load.tags) {

@@ -10,6 +10,7 @@
 #include "harness/settings/worlds.h"
 #include "nemesis/partitions.h"
 #include "nemesis/track.h"
+#include "workloads/kind_usage.h"
 
 namespace harness {
 namespace {
@@ -131,6 +132,23 @@ Checked check_disk_rules(const RunSettings& s, const System& system) {
   return check_word("disk rules", s.disk_rules, {"linux", "strict", "mild"});
 }
 
+Checked check_tour(const RunSettings& s, const System& system) {
+  if (!s.wants_tour && tour_of(s).empty()) return {};
+  if (Checked possible = check_feature(Feature::kTour, s, system); !possible) return possible;
+  if (s.nodes < 2)
+    return std::unexpected(fmt::format("a tour needs at least 2 nodes, but the cluster has {}", s.nodes));
+  if (!usage_of(data_of(s)).probe)
+    return std::unexpected(
+        fmt::format("a tour needs writes that a healthy store must accept, and the workload {} has none", s.workload));
+  const std::vector<std::string> nodes = node_names(s.nodes);
+  for (const std::string& node : tour_of(s)) {
+    if (std::ranges::count(nodes, node) == 0)
+      return std::unexpected(
+          fmt::format("schedule: the tour refers to {}, but the nodes are n1 to {}", node, nodes.back()));
+  }
+  return {};
+}
+
 // Old schedules may list operations up to 1 s after the end of the main phase. Those are not sent.
 constexpr Millis kLate{1000};
 constexpr Millis kShortestFault{10};
@@ -173,12 +191,15 @@ std::vector<RunFlag> fault_flags() {
                   "how much unsynced data survives a power loss: strict (least), linux or mild (most); see "
                   "docs/reference/faults.md (default linux)"},
                  &RunSettings::disk_rules),
+      rows::choice({"tour", "", kLoadFlags,
+                    "with a target file: after the faults, cut off each node in turn, write, and read all keys again"},
+                   &RunSettings::wants_tour, true),
   };
 }
 
 Checked check_faults(const RunSettings& s, const System& system) {
   return first_error({check_aims(s, system), check_nemeses(s, system), check_disk_rules(s, system),
-                      check_time("nemesis-interval", s.nemesis_interval, Millis(100)),
+                      check_tour(s, system), check_time("nemesis-interval", s.nemesis_interval, Millis(100)),
                       check_time("fault-length", s.fault_length.value_or(kShortestFault), kShortestFault)});
 }
 

@@ -222,7 +222,8 @@ std::string header_of(const std::vector<Flag>& flags) {
 
 std::string schedule_header(const RunSettings& settings) {
   std::vector<Flag> flags = all_flags(settings);
-  std::erase_if(flags, [](const Flag& flag) { return flag.name == "scenario"; });  // the lines take its place
+  // The lines take their place.
+  std::erase_if(flags, [](const Flag& flag) { return flag.name == "scenario" || flag.name == "tour"; });
   return header_of(flags);
 }
 

@@ -94,6 +94,9 @@ struct RunSettings {
   std::optional<nemesis::Schedule> schedule;  // if set, replayed instead of random operations and faults
   // Set only by a search: these replace the faults that the nemeses would generate. Operations are still generated.
   std::optional<std::vector<nemesis::FaultEvent>> given_faults;
+  bool wants_tour = false;                 // --tour: unless the schedule has a tour, a calibration supplies one
+  std::vector<std::string> given_tour;     // as Schedule::tour, for a run without a schedule
+  bool calibrates_tour = false;            // the run only tries which nodes the store can do without
   std::vector<nemesis::Burst> bursts;      // set only by a search: if there are any, they replace `rate`
   std::vector<nemesis::Outline> episodes;  // of which those faults and bursts consist
   std::filesystem::path schedule_file;     // where the schedule was read from
@@ -143,6 +146,8 @@ bool by_majorities(const RunSettings& settings);
 
 // The faults of the schedule, or those that a search has given. Empty if the nemeses generate them.
 std::span<const nemesis::FaultEvent> listed_faults(const RunSettings& settings);
+// The nodes that the tour of this run may cut off.
+auto& tour_of(auto& settings) { return settings.schedule ? settings.schedule->tour : settings.given_tour; }
 // What the store's rules need to know about the run.
 RunConditions conditions_of(const RunSettings& settings);
 // Adjusts derived quorums to the number of nodes. Call this function after changing that number.

@@ -45,6 +45,7 @@ WorldKind virtual_time_world(TestbedKind testbed, const HostsKind& hosts, Lacks 
 }
 
 constexpr Lacks::value_type kNoDiskRules = {Feature::kDiskRules, "the disks of {} are simulated"};
+constexpr Lacks::value_type kNoTour = {Feature::kTour, "a tour needs a store from a target file, and {} is not one"};
 constexpr Lacks::value_type kNoCrashPoints = {Feature::kCrashPoints,
                                               "a crash at a system call needs --sim and a store from a target file"};
 constexpr Lacks::value_type kNoMaelstromFlags = {Feature::kMaelstromFlags,
@@ -58,10 +59,12 @@ struct Worlds {
 Worlds worlds_of_dynamo() {
   const Lacks real = {kNoMaelstromFlags,
                       kNoCrashPoints,
+                      kNoTour,
                       {Feature::kTriggers, "messages can trigger faults only in simulation: add --sim"}};
   const Lacks simulated = {kNoMaelstromFlags,
                            kNoCrashPoints,
                            kNoDiskRules,
+                           kNoTour,
                            {Feature::kTargetCheck, "with --sim, this command needs a target file, and {} is not one"}};
   Worlds worlds{real_time_world(TestbedKind::kReal, kRealHosts, real),
                 virtual_time_world(TestbedKind::kBuiltIn, kSimulatedHosts, simulated)};
@@ -88,6 +91,7 @@ Worlds worlds_of_maelstrom_nodes() {
   const Lacks own = {
       kNoDiskRules,
       kNoCrashPoints,
+      kNoTour,
       {Feature::kTargetCheck, "{} is not a target file: test a Maelstrom node with harness run --bin"},
       {Feature::kDashboard, "--dashboard cannot show {} nodes during a run; use harness up --bin"},
       {Feature::kSshHosts, "{} nodes cannot run on ssh hosts, because the harness delivers their messages"}};

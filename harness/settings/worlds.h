@@ -28,6 +28,7 @@ enum class Feature {
   kTriggers,     // faults that wait for a message of some type
   kCrashPoints,  // faults that wait for a system call
   kDiskRules,
+  kTour,
   kMaelstromFlags,
   kTargetCheck,  // `target check` and `matrix`, which have only the name of the store to start it
 };

@@ -25,6 +25,8 @@ enum class SettlingStep {
 enum class RecoveryStep {
   kReadAll,           // the final reads: every key through every node
   kReadAllPatiently,  // like kReadAll, for a store that may limit its rate or bring keys back late
+  kTour,              // cuts off one node after another, if the schedule says so (harness/run/phases/tour.h)
+  kTrialTour,         // only finds out which nodes the store can do without
   kQuietRound,        // writes that nothing conflicts with (workloads/quiet_round.h), unless the store is linearizable
   kProbeWrite,        // some node must accept a write of the workload
   kDumpAgain,         // dumps the replicas after the reads have repaired them
@@ -44,7 +46,7 @@ struct ProbeWrites {
 struct Procedure {
   std::vector<SettlingStep> settling = {SettlingStep::kAwaitReadyUnlessSilent, SettlingStep::kReadEarly,
                                         SettlingStep::kWaitWholeTime};
-  std::vector<RecoveryStep> recovery = {RecoveryStep::kReadAllPatiently, RecoveryStep::kQuietRound,
+  std::vector<RecoveryStep> recovery = {RecoveryStep::kReadAllPatiently, RecoveryStep::kTour, RecoveryStep::kQuietRound,
                                         RecoveryStep::kProbeWrite, RecoveryStep::kProbeNodes};
   ProbeWrites probe_writes = {};
 

@@ -43,6 +43,14 @@ enum Trait : unsigned {
   kNew = 1U << 22,    // it is whichever node takes over
   // Of the episode:
   kFollows = 1U << 23,  // the one before has only just ended
+  // Of the store again:
+  kAlone = 1U << 24,  // it has one node
+  // Of --aim, which allows all of these if it is not given:
+  kAtOne = 1U << 25,
+  kAtLeader = 1U << 26,
+  kAtMinority = 1U << 27,
+  kAtAll = 1U << 28,
+  kAtAny = 1U << 29,  // nodes other than the victim may have faults too, or there may be no victim
 };
 
 struct Row {

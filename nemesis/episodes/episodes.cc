@@ -18,9 +18,11 @@ bool is_of_first_start(const CrashSite& site) { return site.stage == CrashSite::
 unsigned traits_of(const EpisodeSettings& store) {
   const size_t nodes = store.run.nodes.size();
   const bool crashes = store.allows("kill") || store.allows("power-loss");
+  const auto aims_at = [&aim = store.run.aim](std::string_view whom) { return aim.empty() || aim == whom; };
   unsigned traits = 0;
   for (const auto& [trait, holds] :
        {std::pair(kPeers, nodes >= 2),
+        {kAlone, nodes == 1},
         {kThree, nodes >= 3},
         {kFour, nodes >= 4},
         {kElects, store.has_leader && nodes >= 2},
@@ -30,6 +32,11 @@ unsigned traits_of(const EpisodeSettings& store) {
         {kSites, crashes && !std::ranges::all_of(store.crash_sites, is_of_first_start)},
         {kFirstSites, crashes && std::ranges::any_of(store.crash_sites, is_of_first_start)},
         {kAges, store.max_outage > Millis(0) && !store.time_limit},
+        {kAtOne, aims_at("one") || (aims_at("minority") && nodes < 4) || (aims_at("all") && nodes == 1)},
+        {kAtLeader, aims_at(kLeader)},
+        {kAtMinority, aims_at("minority")},
+        {kAtAll, aims_at("all")},
+        {kAtAny, store.run.aim.empty()},
         {kIsolates, store.has_isolation}})
     traits |= holds ? trait : 0U;
   return traits;
@@ -38,7 +45,9 @@ unsigned traits_of(const EpisodeSettings& store) {
 Rows rows_that_fit(std::span<const Row> table, unsigned traits, const EpisodeSettings& store) {
   Rows rows;
   for (const Row& row : table) {
-    if ((row.needs & ~traits) == 0 && store.allows(row.nemesis)) rows.push_back(&row);
+    const auto is_its_victim = [&](const Row& victim) { return (victim.needs & ~(traits | row.is)) == 0; };
+    const bool lacks_victim = table.data() == kFaults.data() && std::ranges::none_of(kVictims, is_its_victim);
+    if ((row.needs & ~traits) == 0 && store.allows(row.nemesis) && !lacks_victim) rows.push_back(&row);
   }
   return rows;
 }
@@ -133,7 +142,7 @@ bool EpisodeSettings::allows(std::string_view nemesis) const {
 
 Plot draw_episodes(const EpisodeSettings& store) {
   Episode e(store);
-  const uint64_t first = store.run.seed * static_cast<uint64_t>(store.episodes);
+  const uint64_t first = store.first_turn.value_or(store.run.seed * static_cast<uint64_t>(store.episodes));
   if (store.time_limit) return fill_time_limit(store, e, first);
   for (int i = 0; i < store.episodes; ++i) {
     Hand hand = deal_hand(e, first + static_cast<uint64_t>(i));

@@ -23,13 +23,14 @@ struct TakeoverStep {
 struct EpisodeSettings {
   Settings run;      // its `nemeses` are those that rows may use; "none" allows episodes without a fault
   int episodes = 1;  // not counting those that follow another at once
-  std::optional<Millis> time_limit = {};  // if set, it decides how many episodes there are
-  int operations = 100;                   // for one episode, unless its load asks for more or fewer
-  Millis election{500};                   // the unit of most times, also for a store that elects nobody
-  Millis start{0};                        // until the store first serves its clients
-  Millis may_lose{0};                     // a crash may undo the writes of so much time
-  Millis settles{0};                      // a removal may miss a write that is younger than this
-  Millis max_outage{0};                   // 0: no long outages
+  std::optional<uint64_t> first_turn = {};  // how many episodes lower seeds have had; by default `episodes` for each
+  std::optional<Millis> time_limit = {};    // if set, it decides how many episodes there are
+  int operations = 100;                     // for one episode, unless its load asks for more or fewer
+  Millis election{500};                     // the unit of most times, also for a store that elects nobody
+  Millis start{0};                          // until the store first serves its clients
+  Millis may_lose{0};                       // a crash may undo the writes of so much time
+  Millis settles{0};                        // a removal may miss a write that is younger than this
+  Millis max_outage{0};                     // 0: no long outages
   bool has_leader = false;
   bool survives_kill = true;
   // If it does not: one node may lose its data all the same. Others need a time without faults to get theirs back.

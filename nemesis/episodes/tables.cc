@@ -178,7 +178,7 @@ void crash_at(Episode& e, const CrashSite& site) {
 }
 
 // A point takes little time to try, so an episode tries several: so many that a hundred seeds try them all.
-void crash_again_and_again(Episode& e, const std::vector<CrashSite>& sites) {
+void crash_again_and_again(Episode& e, const std::vector<CrashSite>& sites, void (*after_each)(Episode&) = nothing) {
   const uint64_t crashes = std::clamp<uint64_t>(sites.size() / 8, 4, 6);
   for (uint64_t i = 0; i < crashes; ++i) {
     if (i > 0) {
@@ -186,13 +186,22 @@ void crash_again_and_again(Episode& e, const std::vector<CrashSite>& sites) {
       e.wait(e.tenths(8, 12));
     }
     crash_at(e, in_turn("crash points", sites, crashes * e.turn + i));
+    after_each(e);
   }
 }
 
+// A bad recovery often shows only when a later one reads what was written behind it.
+void write_and_restart(Episode& e) {
+  e.end({Id::kGoodDisk, Id::kRestart});
+  e.work(e.tenths(8, 12), 0.1);
+  e.begin(kill_or_power_cut(e), e.target());
+}
+
+template <void (*kAfterEach)(Episode&)>
 void crash_at_next_sites(Episode& e) {
   std::vector<CrashSite> sites = e.store.crash_sites;
   std::erase_if(sites, [](const CrashSite& each) { return each.stage == CrashSite::Stage::kFirstStart; });
-  crash_again_and_again(e, sites);
+  crash_again_and_again(e, sites, kAfterEach);
 }
 
 // Each answer is a promise.
@@ -376,6 +385,13 @@ void restart_all(Episode& e) {
   rest(e);
 }
 
+// What the others have decided without the victim, such as a vote or its eviction, must be on their disks.
+void crash_all_before_heal(Episode& e) {
+  e.begin(kill_or_power_cut(e), e.nodes);
+  e.wait(e.moment());
+  rest(e);
+}
+
 // Holds back one message on each link of the majority.
 void delay_within(Episode& e, const Nodes& majority) {
   for (const std::string& from : majority) {
@@ -450,23 +466,24 @@ constexpr Row kFaults[] = {
   {"shut down",                    1, "terminate",  kDurable,             terminate,           kUsual | kEnds | kLocal},
   {"power cut",                    4, "power-loss", kDurable,             cut_power,           kUsual | kEnds | kLocal},
   {"crashes after answers",        8, "",           kSites,               crash_after_answer,  kUsual | kEnds | kLocal},
-  {"crashes at known calls",       9, "",           kSites,               crash_at_next_sites, kUsual | kEnds | kLocal},
+  {"crashes at known calls",       9, "",           kSites | kPeers,      crash_at_next_sites<nothing>, kUsual | kEnds | kLocal},
+  {"crashes and second restarts", 16, "",           kSites | kAlone,      crash_at_next_sites<write_and_restart>, kUsual | kEnds | kLocal},
   {"crash at any call",            1, "",           kSites,               crash_at_any_call,   kUsual | kEnds | kLocal},
-  {"crashes in the first start",   4, "",           kFirstSites,          crash_first_start},
+  {"crashes in the first start",   4, "",           kFirstSites | kAtAny, crash_first_start},
   {"disk full",                    5, "full-disk",  kDurable,             spoil_disk<Id::kFillDisk>, kUsual | kLasts | kLocal},
   {"disk hangs",                   1, "disk",       kDurable,             spoil_disk<Id::kHangDisk>, kUsual | kLasts | kStalls},
   {"repeated maintenance",         2, "custom",     0,                    repeated_maintenance, kUsual},
-  {"long outage",                  1, "pause",      kAges,                long_outage},
-  {"no fault",                     1, "none",       0,                    nothing},
-  {"no fault, and many commits",  20, "none",       kIsolates,            many_commits},
+  {"long outage",                  1, "pause",      kAges | kAtAny,       long_outage},
+  {"no fault",                     1, "none",       kAtAny,               nothing},
+  {"no fault, and many commits",  20, "none",       kIsolates | kAtAny,   many_commits},
 };
 constexpr Row kVictims[] = {
-  {"one node",                     3, "",           0,                    one_node,            kKnown | kSome | kNamed},
-  {"the leader",                   6, "",           kHasVictim | kElects, the_leader,          kKnown | kSome},
-  {"the victim before",            8, "",           kHasVictim | kPeers | kFollows, the_same_again,      kKnown | kSome},
-  {"a minority",                   3, "",           kHasVictim | kFour,   a_minority,          kKnown | kSome},
-  {"all nodes",                    9, "",           kLocal | kDurable | kPeers, all_nodes,     kKnown},
-  {"each new leader",             20, "",           kCatches | kSteps,    new_leaders,         kNew},
+  {"one node",                     3, "",           kAtOne,               one_node,            kKnown | kSome | kNamed},
+  {"the leader",                   6, "",           kHasVictim | kElects | kAtLeader, the_leader, kKnown | kSome},
+  {"the victim before",            8, "",           kHasVictim | kPeers | kFollows | kAtAny, the_same_again, kKnown | kSome},
+  {"a minority",                   3, "",           kHasVictim | kFour | kAtMinority, a_minority, kKnown | kSome},
+  {"all nodes",                    9, "",           kLocal | kDurable | kPeers | kAtAll, all_nodes, kKnown},
+  {"each new leader",             20, "",           kCatches | kSteps | kAtLeader, new_leaders, kNew},
 };
 constexpr Row kPreparations[] = {
   {"no preparation",               7, "",           0,                    nothing},
@@ -479,8 +496,8 @@ constexpr Row kPreparations[] = {
   {"maintenance",                 12, "custom",     kOpen | kKnown,       repeated_maintenance},
   {"a change of members",          3, "membership", kOpen,                change_members},
   {"an upgrade",                   3, "upgrade",    kOpen,                upgrade},
-  {"slow links",                   2, "slow-links", kOpen | kPeers,       slow_all_links},
-  {"slow disks",                   1, "disk",       kOpen | kDurable,     slow_all_disks},
+  {"slow links",                   2, "slow-links", kOpen | kPeers | kAtAny, slow_all_links},
+  {"slow disks",                   1, "disk",       kOpen | kDurable | kAtAny, slow_all_disks},
   {"a bad network",                2, "bad-network", kOpen | kPeers,      spoil_network},
 };
 constexpr Row kSecondFaults[] = {
@@ -490,15 +507,16 @@ constexpr Row kSecondFaults[] = {
   {"also cut off",                 3, "partition",  kNew,                 cut_off},
   {"also killed",                  2, "kill",       kLasts | kKnown,      kill},
   {"also messages lost or held",   2, "messages",   kLasts | kPeers,      intercept_messages},
-  {"also a voter restarts",        6, "kill",       kNew,                 restart_a_voter},
+  {"also a voter restarts",        6, "kill",       kNew | kAtAny,        restart_a_voter},
 };
 constexpr Row kSequels[] = {
   {"the cluster rests",            6, "",           0,                    rest},
   {"the next episode at once",     3, "",           kOpen,                go_on_at_once},
   {"the victim crashes again",     2, "",           kOpen | kKnown | kCrashes, crash_again},
-  {"all nodes restart",            1, "",           kDurable | kCrashes,  restart_all},
-  {"the majority keeps moving",    3, "partition",  kOpen | kSome | kThree, rounds},
-  {"majorities share the victim",  4, "partition",  kOpen | kNamed | kThree, pivot},
+  {"all nodes restart",            1, "",           kDurable | kCrashes | kAtAny, restart_all},
+  {"all crash before the heal",    3, "",           kLasts | kSome | kPeers | kDurable | kCrashes | kAtAny, crash_all_before_heal},
+  {"the majority keeps moving",    3, "partition",  kOpen | kSome | kThree | kAtAny, rounds},
+  {"majorities share the victim",  4, "partition",  kOpen | kNamed | kThree | kAtAny, pivot},
 };
 constexpr Row kLoads[] = {
   {"bursts for an election",       6, "",           kKnown,               bursts},

@@ -107,6 +107,25 @@ TEST(Episodes, UseOnlyTheNemesesThatAreAllowed) {
   }
 }
 
+TEST(Episodes, CrashOnlyTheNodesThatAreAimedAt) {
+  for (const auto& [aim, victims] : {std::pair("one", 1U), {"minority", 2U}, {"all", 5U}, {"leader", 1U}}) {
+    EpisodeSettings store = any_store(5);
+    store.run.nemeses = {"kill", "power-loss", "partition"};
+    store.run.aim = aim;
+    store.takeover.clear();
+    int crashes = 0;
+    for (const Plot& plot : plots_of(store, 100)) {
+      for (const FaultEvent& fault : plot.faults) {
+        if (!kills(fault.action)) continue;
+        ++crashes;
+        ASSERT_EQ(fault.nodes.size(), victims) << aim << ": " << to_line(fault);
+        ASSERT_EQ(aims_at_leader(fault), store.run.aim == kLeader) << to_line(fault);
+      }
+    }
+    EXPECT_GT(crashes, 50) << aim;
+  }
+}
+
 TEST(Episodes, AnyHundredSeedsTryFiftyCrashPointsAndTwoHundredEveryRow) {
   EpisodeSettings store = any_store(5);
   store.takeover.clear();

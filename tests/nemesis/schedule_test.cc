@@ -195,5 +195,15 @@ TEST(Schedule, ErrorsNameTheLineAndWhatWasExpected) {
   EXPECT_EQ(error_of("@1s partition halves n1>"), "line 1: \"n1>\" is not a link to cut: expected from>to");
 }
 
+TEST(Schedule, HasAtMostOneTourWhichIsWrittenLast) {
+  const auto schedule = parse_schedule("@end tour n1 n3\n@1s heal\n");
+  ASSERT_TRUE(schedule) << schedule.error();
+  EXPECT_EQ(to_text(*schedule), "@1.000s heal\n@end tour n1 n3\n");
+  const std::string advice = "a tour is one line with the names of nodes, as in: @end tour n1 n2 n3";
+  for (const char* line : {"@end tour", "@end kill n1", "@5s tour n1", "@end"})
+    EXPECT_EQ(error_of(line), "line 1: " + advice);
+  EXPECT_EQ(error_of("@end tour n1\n@end tour n2"), "line 2: " + advice);
+}
+
 }  // namespace
 }  // namespace nemesis

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -38,6 +39,8 @@ struct Draft {
   std::vector<const checkers::Event*> faults;  // those of the story, the most relevant first
   // If no fault overlaps the story: those that came before it. `faults` has a single one.
   std::vector<const checkers::Event*> earlier_faults;
+  // If only a tour has shown the violation: the faults before that tour.
+  std::optional<std::vector<const checkers::Event*>> faults_before_tour;
   int64_t other_messages = 0;  // those of the story's period that never became rows
 };
 

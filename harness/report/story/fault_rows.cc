@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <functional>
+#include <ranges>
 #include <set>
 
 #include "checkers/common/effects.h"
+#include "checkers/durability/tour.h"
 #include "checkers/explain.h"
 #include "harness/report/story/draft.h"
 #include "harness/report/story/phrases.h"
@@ -129,6 +131,17 @@ void add_log_lines(Draft& draft, checkers::Nanos end, Moment::Weight weight) {
   }
 }
 
+// A tour brings to light what earlier faults did, so the last of those belong to the story.
+void add_faults_before_tour(Draft& draft, checkers::Nanos end) {
+  constexpr size_t kShown = 3;
+  const std::optional<checkers::Nanos> tour = checkers::start_of_tour(draft.history);
+  if (!draft.is_violation() || !tour || *tour >= end) return;
+  draft.faults_before_tour = faults_before(draft.background, *tour);
+  for (const Event* fault : *draft.faults_before_tour | std::views::reverse | std::views::take(kShown)) {
+    if (!std::ranges::contains(draft.faults, fault)) draft.faults.push_back(fault);
+  }
+}
+
 // The circumstances name all faults of the story, because nothing shows which of them mattered.
 void choose_faults_to_name(Draft& draft) {
   // A fault explains neither an earlier read, nor why the store had refused a write and applied it.
@@ -148,6 +161,7 @@ void add_faults(Draft& draft) {
   draft.faults = faults_with_a_part(draft.background, draft.story, draft.clues);
   const bool all_matter = !draft.background.states.empty() && add_faults_behind_states(draft, end);
   put_needed_faults_first(draft, end);
+  add_faults_before_tour(draft, end);
   if (draft.faults.empty() && draft.is_violation()) {
     draft.earlier_faults = faults_before(draft.background, std::min(end, draft.clues.settled));
     if (draft.earlier_faults.size() == 1) draft.faults = draft.earlier_faults;

@@ -86,6 +86,13 @@ class Sentence {
     return clauses.empty() ? "" : fmt::format("{}: {}.", label, checkers::join(clauses, ", and "));
   }
 
+  std::string tour() const {
+    std::vector<int64_t> events;
+    for (const checkers::Event* each : *draft_.faults_before_tour) events.push_back(each->index);
+    return "This showed only in the tour, which cuts off one node after another. " +
+           (events.empty() ? "No fault had been injected before it." : faults("Before it", events));
+  }
+
   // The reads between which the key went wrong, or "" if the first sentence says all that is known.
   std::string turning_point() const {
     const auto& [right, wrong] = draft_.selection.turn;
@@ -99,7 +106,7 @@ class Sentence {
   // The last step of the proof, if no row can say what it does: how copies differ, or why writes were refused.
   std::string untold_evidence() const {
     const Subject& subject = draft_.subject;
-    const bool is_untold = subject.is(Anomaly::kWritesAreRefused) ||
+    const bool is_untold = subject.is(Anomaly::kWritesAreRefused) || subject.is(Anomaly::kToleranceIsLost) ||
                            (subject.is(Anomaly::kReplicasDiffer) && draft_.selection.life == nullptr);
     return is_untold && !subject.found->proof.steps.empty() ? subject.found->proof.steps.back().str() : "";
   }
@@ -261,7 +268,8 @@ void add_lead(Draft& draft) {
       sentence.faults(story.needed_faults.size() > 1 ? "The run passes without any one of these faults"
                                                      : "The run passes without this fault",
                       story.needed_faults),
-      none ? "No fault had been injected."
+      draft.faults_before_tour ? sentence.tour()
+      : none                   ? "No fault had been injected."
       : draft.earlier_faults.size() > 1
           ? fmt::format("No fault was active then, but {} had come before ({}).", draft.earlier_faults.size(),
                         kinds_of_faults(draft.earlier_faults))

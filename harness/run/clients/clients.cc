@@ -28,7 +28,7 @@ struct OpenOperation {
   List attempts;
   std::string stray;  // the first line of the client program that was no answer
   size_t node() const { return asked.back(); }
-  bool tests_one_node() const { return operation.final || operation.quiet; }
+  bool tests_one_node() const { return operation.final || operation.quiet || operation.tour; }
 };
 
 // Among timers that are due at the same moment, faults come first, then the clients in order.
@@ -205,6 +205,7 @@ Map Clients::operation_fields(const workloads::Operation& operation, size_t node
   fields.emplace_back("mode", mode_);
   if (operation.final) fields.emplace_back("final", true);
   if (operation.quiet) fields.emplace_back("quiet", true);
+  if (operation.tour) fields.emplace_back(checkers::kTour, true);
   if (operation.blind) fields.emplace_back("blind", true);
   if (operation.ahead) fields.emplace_back("ahead", true);
   if (operation.ahead && operation.around) fields.emplace_back("around", true);
@@ -404,7 +405,7 @@ void Clients::finish(Worker& worker, const Completion& completion) {
       worker.process += options_.concurrency;
   }
 
-  if (open.operation.quiet) quiet_result_ = completion;
+  if (open.operation.quiet || open.operation.tour) single_result_ = {completion, open.node(), open.operation.quiet};
   if (open.operation.final) {
     // Count the read as timed out if it took at least half of the request timeout. The threshold is this low because an
     // external client program gives up a little before the full timeout.
@@ -418,23 +419,24 @@ void Clients::finish(Worker& worker, const Completion& completion) {
   if (running_) plan_next(worker, !open.sent);
 }
 
-void Clients::final_reads(const std::vector<std::string>& keys, FinalReads::Observer observer) {
+void Clients::final_reads(const std::vector<std::string>& keys, FinalReads::Observer observer,
+                          std::optional<size_t> only_through) {
   running_ = false;
   observer_ = std::move(observer);
   final_nodes_.clear();
   for (size_t node = 0; node < hosts_.size(); ++node) {
-    if (takes_part(node)) final_nodes_.push_back(node);
+    if (takes_part(node) && node == only_through.value_or(node)) final_nodes_.push_back(node);
   }
   final_reads_.emplace(keys, final_nodes_.size());
   for (auto& worker : workers_) next_final_read(*worker);
 }
 
-void Clients::begin_quiet(workloads::Operation operation, size_t node) {
+void Clients::begin_single(workloads::Operation operation, size_t node) {
   assert(idle() && !running_);
   Worker& worker = *workers_.front();
-  // The round gets a new process, because the workload has forgotten which tags the others used on retired keys.
-  if (!quiet_result_) worker.process += options_.concurrency;
-  operation.quiet = true;
+  // The tour and the quiet round each get a new process, because the workload has forgotten which tags the others used
+  // on retired keys.
+  if (!single_result_ || single_result_->quiet != operation.quiet) worker.process += options_.concurrency;
   begin(worker, workload_.bind(worker.process, std::move(operation)), node);
 }
 

@@ -68,17 +68,23 @@ class Clients {
 
   // Reads each key through every node (final_reads.h), as fast as possible. idle() is true when all reads are done. A
   // key is read again if a read returned only a part of its value, as with a queue. `observer` is called as each read
-  // ends.
-  void final_reads(const std::vector<std::string>& keys, FinalReads::Observer observer = nullptr);
+  // ends. If `only_through` is set, no other node is asked.
+  void final_reads(const std::vector<std::string>& keys, FinalReads::Observer observer = nullptr,
+                   std::optional<size_t> only_through = {});
   // Returns the keys whose final read no node answered, except keys that a correct store may refuse to read.
   std::vector<std::string> unanswered() const;
   // True if some node has carried out no operation since it was killed.
   bool has_unproven_node() const;
 
-  // Begins an operation of the quiet round, which goes to this node alone. The clients must be idle. When they are idle
-  // again, quiet_result() says how it ended.
-  void begin_quiet(workloads::Operation operation, size_t node);
-  const Completion& quiet_result() const { return quiet_result_.value(); }
+  // Binds and begins an operation that is marked `quiet` or `tour`. It goes to this node, and to another only by a
+  // redirect. The clients must be idle. When they are idle again, single_result() says how it ended.
+  void begin_single(workloads::Operation operation, size_t node);
+  struct SingleResult {
+    Completion completion;
+    size_t node = 0;  // the one that was asked last
+    bool quiet = false;
+  };
+  const SingleResult& single_result() const { return single_result_.value(); }
 
   const Counts& counts() const { return counts_; }
   // The time of the first invocation, or a zero time point if there was none.
@@ -137,7 +143,7 @@ class Clients {
   FinalReads::Observer observer_;
   std::vector<SteadyClock::time_point> last_served_;  // by node: when its latest successful operation began
   std::optional<FinalReads> final_reads_;             // empty before the final reads, and when they are abandoned
-  std::optional<Completion> quiet_result_;            // empty before the quiet round
+  std::optional<SingleResult> single_result_;         // empty before the first begin_single()
   bool running_ = false;
   int64_t open_ = 0;
   int64_t waiting_ = 0;  // workers whose timer is armed to send an operation

@@ -32,7 +32,7 @@ class Comebacks {
 struct Aftermath {
   RunContext& run;
   const NodeExits& exits;
-  const std::vector<std::string> keys;  // all that the workload has written
+  std::vector<std::string> keys;  // all that the workload has written
   Comebacks comebacks = {};
   bool all_keys_read = false;        // the final reads got an answer for every key
   bool past_recovery_limit = false;  // the history already says that the time to recover is up

@@ -47,7 +47,7 @@ void Phases::settle_and_test_recovery() {
     }
   }
   run_.faults.stop_watching();
-  if (!ended() && !stopped_early()) check_integrity(run_);
+  if (!ended() && !stopped_early() && !run_.settings.calibrates_tour) check_integrity(run_);
 }
 
 }  // namespace harness

@@ -13,6 +13,7 @@
 #include "harness/base/duration.h"
 #include "harness/run/phases/probe.h"
 #include "harness/run/phases/settling.h"
+#include "harness/run/phases/tour.h"
 #include "harness/run/phases/write_probe.h"
 #include "workloads/quiet_round.h"
 
@@ -100,9 +101,11 @@ class QuietRunClient : public workloads::QuietClient {
 
   Answer carry_out(workloads::Operation operation, size_t node) override {
     if (run_.ended()) return {};
-    run_.clients.begin_quiet(std::move(operation), node);
+    operation.quiet = true;
+    run_.clients.begin_single(std::move(operation), node);
     run_.await_clients();
-    return {run_.clients.quiet_result().outcome, run_.clients.quiet_result().value};
+    const Completion& completion = run_.clients.single_result().completion;
+    return {completion.outcome, completion.value};
   }
   checkers::Nanos now() const override { return run_.recorder.now(); }
   bool sleep(checkers::Nanos time) override {
@@ -180,6 +183,10 @@ void take_step(RecoveryStep step, Aftermath& after) {
       return read_all(after, [&after](const KeyList& keys) { return read_once(after, keys, nullptr); });
     case RecoveryStep::kReadAllPatiently:
       return read_all_patiently(after);
+    case RecoveryStep::kTour:
+      return take_tour(after);
+    case RecoveryStep::kTrialTour:
+      return take_trial_tour(run);
     case RecoveryStep::kQuietRound:
       return write_quietly(after);
     case RecoveryStep::kProbeWrite:

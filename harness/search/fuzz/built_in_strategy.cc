@@ -39,6 +39,7 @@ void draw_cluster(RunSettings& s, const SwarmFrame& frame, Random& random) {
   c.replicas = copies < 4   ? 3
                : copies < 7 ? static_cast<int>(1 + copies % 2)
                             : static_cast<int>(1 + random.below(most_replicas));
+  (void)read_flags(frame.flags, s);  // or N
   const auto replicas = static_cast<uint64_t>(c.replicas);
   c.read_quorum = random.chance(50) ? majority(c.replicas) : static_cast<int>(1 + random.below(replicas));
   c.write_quorum = random.chance(50) ? majority(c.replicas) : static_cast<int>(1 + random.below(replicas));

@@ -342,6 +342,7 @@ std::expected<NamedFinding, std::string> first_run_of(const FoundClass& found, c
   if (!found.needed_faults) return with_needed_faults(*run, found.failure, strategy.system());
   return nemesis::parse_schedule(*found.needed_faults).transform([&](const nemesis::Schedule& needed) {
     run->given_faults = needed.faults;
+    run->given_tour = needed.tour;
     return NamedFinding{found.failure, *run};
   });
 }
@@ -512,6 +513,7 @@ std::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, 
   RunSettings settings = failing;
   settings.time_limit = main_phase_length(failing);
   settings.schedule = original;
+  settings.wants_tour = false;
   // Reset the settings for generating operations, because the schedule now lists every operation. Keep the number of
   // items per cart if each item is stored under its own key: a read needs that number to fetch all items.
   settings.keys = 0;

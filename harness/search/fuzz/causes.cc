@@ -4,6 +4,7 @@
 #include <functional>
 #include <list>
 #include <optional>
+#include <ranges>
 
 #include "harness/search/fuzz/run_effects.h"
 #include "harness/search/fuzz/symptoms.h"
@@ -56,6 +57,8 @@ class Replays {
       std::erase_if(played.failures, is_outage);
     return add(experiment, played);
   }
+
+  const std::vector<nemesis::Outline>& episodes() const { return settings_.episodes; }
 
   RunSettings run_of(const Experiment& experiment) const {
     RunSettings run = settings_;
@@ -110,6 +113,7 @@ class Naming {
   }
 
   EffectNames needed_effects() {
+    drop_episodes();
     find_kinds();
     if (needed_.contains(kRestartEffect) || run_->effects.has(kPowerEffect)) find_way_of_restart();
     if (nodes_ > 1 && !needed_.contains(kPowerEffect) && !has_place()) prefer_disconnection();
@@ -150,6 +154,18 @@ class Naming {
     if (!run_->effects.has(name) || fails_without({name})) return false;
     needed_.insert(name);
     return true;
+  }
+
+  // The fewer faults come before a failure, the fewer can seem to be needed just because they shift its timing.
+  void drop_episodes() {
+    if (replays_.episodes().size() < 2) return;
+    Millis end = Millis::max();
+    for (const nemesis::Outline& episode : replays_.episodes() | std::views::reverse) {
+      Experiment fewer = run_->effects.experiment();
+      std::erase_if(fewer.faults, [&](const auto& line) { return line.at >= episode.from && line.at < end; });
+      adopts(fewer, {});
+      end = episode.from;
+    }
   }
 
   // Many bugs need only restarts, so the first replay has nothing else.
@@ -249,6 +265,16 @@ std::vector<EffectNames> known_effects(FailureClass failure, const KnownFindings
 std::vector<NamedFinding> findings_of(const RunSettings& settings, const System& system, const Played& played,
                                       const KnownFindings& known, bool one_is_enough) {
   constexpr size_t kMaxRounds = 4;
+  // The tour only looks at the store, so it is no effect. It stays if the failures need it, and is then named only if
+  // they need nothing else.
+  const bool has_tour = !tour_of(settings).empty();
+  if (has_tour) {
+    RunSettings shorter = settings;
+    tour_of(shorter).clear();
+    if (!played.history.phase_time(checkers::kTour)) return findings_of(shorter, system, played, known, one_is_enough);
+    if (const auto replay = play(shorter, system); replay && replay->failures == played.failures)
+      return findings_of(shorter, system, *replay, known, one_is_enough);
+  }
   std::vector<NamedFinding> findings;
   Replays replays(settings, system, played);
   for (const FailureClass& failure : leading_failures(replays.original().failures)) {
@@ -265,7 +291,8 @@ std::vector<NamedFinding> findings_of(const RunSettings& settings, const System&
       const auto confirmed = std::ranges::find_if(candidates, std::bind_front(&Naming::confirms, &naming));
       const EffectNames needed = confirmed != candidates.end() ? *confirmed : naming.needed_effects();
       const FailureClass& shown = *naming.plain().failure_like(failure.title);
-      failure = {shown.checker, shown.anomaly, "", to_needs(needed), failure.title};
+      failure = {shown.checker, shown.anomaly, "", needed.empty() && has_tour ? kOnlyTour : to_needs(needed),
+                 failure.title};
       if (std::ranges::any_of(findings, [&](const NamedFinding& each) { return covers(each.failure, failure); }))
         continue;
       findings.push_back({failure, replays.run_of(naming.plain().effects.experiment())});

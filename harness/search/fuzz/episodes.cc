@@ -19,6 +19,16 @@ void add_goals_of_rows(const std::vector<std::string>& rows, std::vector<std::st
   }
 }
 
+// The start, the final reads and the tour cost the same for any number of episodes, and most bugs need few operations.
+void thin_out_every_other(nemesis::EpisodeSettings& store) {
+  constexpr int kThinEpisodes = 4, kThinOperations = 50;
+  const nemesis::Card card = nemesis::deal("thin episodes", {1, 1}, store.run.seed);
+  store.first_turn = card.turn * (1 + kThinEpisodes) + card.choice;
+  if (card.choice == 0) return;
+  store.episodes = kThinEpisodes;
+  store.operations = kThinOperations;
+}
+
 // Rows run a target file's maintenance, but none of its other faults.
 bool rows_have_all_nemeses(const SwarmFrame& frame, const nemesis::EpisodeSettings& store,
                            const nemesis::PossibleRows& possible) {
@@ -35,6 +45,7 @@ nemesis::EpisodeSettings episode_settings(const RunSettings& settings, const Swa
   usual.insert(usual.end(), frame.beside_all.begin(), frame.beside_all.end());
   s.nemeses = frame.nemeses.empty() ? usual : frame.nemeses;
   s.cluster.spares = spares_needed(s);
+  if (frame.flags.contains("aim")) s.aim = frame.flags.at("aim");
   const checkers::Guarantees& declared = s.cluster.declared;
   const bool may_lose = declared.may_lose && (declared.may_lose_at_kill || conditions_of(s).power_cuts);
   nemesis::EpisodeSettings store{.run = nemesis_settings(s),
@@ -55,23 +66,24 @@ nemesis::EpisodeSettings episode_settings(const RunSettings& settings, const Swa
 
 std::string flag_against_episodes(const SwarmFrame& frame) {
   for (const auto& [name, value] : frame.flags) {
-    if (name.starts_with("require-")) return name;
-    for (const char* each : {"nemesis-interval", "fault-length", "aim", "partition", "kill", "custom"}) {
+    if (name.starts_with("require-") || (name == "aim" && value == "majority")) return name;
+    for (const char* each : {"nemesis-interval", "fault-length", "partition", "kill", "custom"}) {
       if (name == each) return name;
     }
   }
   return "";
 }
 
-bool add_episodes(RunSettings& s, const SwarmFrame& frame, const nemesis::EpisodeSettings& store) {
+bool add_episodes(RunSettings& s, const SwarmFrame& frame, const nemesis::EpisodeSettings& store, bool some_are_thin) {
   const nemesis::PossibleRows possible = nemesis::possible_rows(store);
   if (!flag_against_episodes(frame).empty() || possible.faults.empty()) return false;
   nemesis::EpisodeSettings of_seed = store;
   if (!rows_have_all_nemeses(frame, store, possible)) {
-    const nemesis::Card card = nemesis::deal("episodes or not", {1, 1}, s.cluster.seed);
+    const nemesis::Card card = nemesis::deal("episodes or not", {1, 1}, store.run.seed);
     if (card.choice == 0) return false;
     of_seed.run.seed = card.turn;  // so that no card of the other decks is skipped
   }
+  if (some_are_thin && !store.time_limit) thin_out_every_other(of_seed);
   nemesis::Plot plot = nemesis::draw_episodes(of_seed);
   if (plot.nemeses.size() > 1) plot.nemeses.erase("none");
   s.nemeses.assign(plot.nemeses.begin(), plot.nemeses.end());

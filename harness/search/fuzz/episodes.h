@@ -19,7 +19,9 @@ std::string flag_against_episodes(const SwarmFrame& frame);
 
 // Gives the run its episodes, and returns true. But if such a flag rules them out, it leaves the faults to the nemeses,
 // as `harness run` does. So it does for half of the seeds if no row has one of the nemeses.
-bool add_episodes(RunSettings& settings, const SwarmFrame& frame, const nemesis::EpisodeSettings& store);
+// With `some_are_thin`, every other seed has four episodes with few operations in place of one.
+bool add_episodes(RunSettings& settings, const SwarmFrame& frame, const nemesis::EpisodeSettings& store,
+                  bool some_are_thin = false);
 
 // The goals (coverage.h) of all rows that seeds may have, and of their pairs; and those of one run.
 std::vector<std::string> goals_of_episodes(const SwarmFrame& frame, const nemesis::EpisodeSettings& store);

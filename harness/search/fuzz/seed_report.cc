@@ -101,7 +101,8 @@ SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uin
   const RunSettings& settings = *drawn;
   take_processor_times();
   MomentWatcher watcher;
-  const bool is_watched = strategy.learns() && can_be_continued(settings);
+  const bool stands_for_cluster = frame.pace.alone && settings.nodes == 1;  // the faults of a branch may need peers
+  const bool is_watched = strategy.learns() && can_be_continued(settings) && !stands_for_cluster;
   const auto played = play(settings, system, is_watched ? watcher.options() : PlayOptions());
   SeedReport report{.seed = seed, .stage = kDone, .processor_times = take_processor_times()};
   const size_t classes = seen.size();

@@ -4,10 +4,12 @@
 #include <algorithm>
 
 #include "harness/base/comma_list.h"
+#include "harness/base/signals.h"
 #include "harness/search/fuzz/calibration.h"
 #include "harness/search/fuzz/coverage.h"
 #include "harness/search/fuzz/episodes.h"
 #include "harness/search/fuzz/strategy.h"
+#include "harness/session/trial_tour.h"
 #include "harness/settings/survivable.h"
 #include "nemesis/episodes/deck.h"
 #include "nemesis/track.h"
@@ -107,6 +109,23 @@ void choose_keys_and_speeds(RunSettings& s, const System& system, Random& random
   if (has_transactions(s)) s.shape.txn_length = random.chance(70) ? 2 : 3;
 }
 
+bool has_tours(const SwarmFrame& frame) { return frame.has_tours.value_or(allows(frame, "partition")); }
+
+// The frame of a seed with one node, where no replica hides a bad recovery. It has only crashes, because a store may
+// count on its replicas for other faults. `s` is a usual run of the search.
+std::optional<SwarmFrame> with_one_node(SwarmFrame frame, const RunSettings& s) {
+  const std::vector<FaultAction> crashes = survivable_crashes(frame, s);
+  if (s.nodes == 1 || crashes.empty() || frame.flags.contains("nodes") || frame.flags.contains("aim") ||
+      !flag_against_episodes(frame).empty())
+    return std::nullopt;
+  frame.flags["nodes"] = "1";
+  frame.has_tours = false;
+  frame.nemeses.clear();
+  for (const FaultAction crash : crashes)
+    frame.nemeses.emplace_back(crash == FaultAction::kKill ? "kill" : "power-loss");
+  return frame;
+}
+
 class ServerStrategy : public SearchStrategy {
  public:
   using SearchStrategy::SearchStrategy;
@@ -118,25 +137,22 @@ class ServerStrategy : public SearchStrategy {
     if (!s) return s;
     if (frame.mode) return mode_has_no_effect(frame);
     if (!frame.target.empty()) s->target = frame.target;
-    if (frame.nemeses.empty() && !s->disk_rules.empty() && may_cut_power(frame, *s))
-      s->nemeses = {"power-loss"};  // some seeds will have it
+    if (frame.nemeses.empty() && !s->disk_rules.empty() && may_cut_power(frame, *s)) {
+      std::erase(s->nemeses, "none");
+      s->nemeses.emplace_back("power-loss");  // some seeds will have it
+    }
     return s;
   }
 
   bool learns() const override { return true; }
 
   Pace pace(const SwarmFrame& frame) const override {
-    auto calm = sample(frame, {{"sim", ""}});
-    if (!calm) return {};
-    calm->cluster.seed = 1;
-    calm->custom = maintenance_of(frame, *calm);
-    Pace pace = calibrate(*calm, system_);
-    if (may_cut_power(frame, *calm)) return pace;
-    std::erase_if(pace.crash_sites, [&frame](const nemesis::CrashSite& site) {
-      return !allows(frame, "kill") ||
-             (site.stage == nemesis::CrashSite::Stage::kFirstStart && !site.point.changes_files());
-    });
-    return pace;
+    const auto calm = sample(frame, {{"sim", ""}, {"seed", "1"}});
+    std::optional<Pace> pace = calm ? calibrated(frame, *calm, false) : std::nullopt;
+    if (!pace) return {};
+    if (has_tours(frame)) pace->tours = tours_of(frame);
+    pace->alone = pace_alone(frame, *calm);
+    return *pace;
   }
 
   std::vector<std::string> goals(const SwarmFrame& frame) const override {
@@ -151,20 +167,14 @@ class ServerStrategy : public SearchStrategy {
     return all;
   }
 
-  // The store's own settings stay as its file has them.
+  // One seed in five has a single node, if the store works so.
   RunSettings candidate(const SwarmFrame& frame, uint64_t seed, Random& random) const override {
-    const std::string workload =
-        frame.workload.empty() ? nemesis::in_turn("workloads", system_.traits().data, seed) : frame.workload;
-    TypedFlags typed = {{"sim", ""}, {"workload", workload}};
-    if (frame.flags.contains("nodes")) typed["nodes"] = frame.flags.at("nodes");  // the quorums follow from it
-    RunSettings s = settings_of(typed, system_).value_or(simulated_run(system_, workload));
-    s.cluster.seed = seed;
-    s.concurrency = std::max({frame.pace.clients, 4 * s.nodes, has_transactions(s) ? 10 : 0});
-    if (!frame.target.empty()) s.target = frame.target;
-    const nemesis::EpisodeSettings store = episodes_of_servers(s, frame, system_);
-    if (!add_episodes(s, frame, store)) leave_faults_to_nemeses(s, frame, store, random);
-    choose_keys_and_speeds(s, system_, random);
-    return s;
+    std::optional<SwarmFrame> alone =
+        frame.pace.alone ? with_one_node(frame, simulated_run(system_, frame.workload)) : std::nullopt;
+    if (!alone) return run_of(frame, seed, seed, random);
+    alone->pace = *frame.pace.alone;
+    const nemesis::Card card = nemesis::deal("one node", {4, 1}, seed);
+    return run_of(card.choice == 0 ? frame : *alone, seed, card.turn, random);
   }
 
   std::vector<std::string> left_out(const SwarmFrame& frame) const override {
@@ -173,6 +183,9 @@ class ServerStrategy : public SearchStrategy {
     std::vector<std::string> all;
     if (s.disk_rules != "strict" && may_cut_power(frame, s))
       all.emplace_back("power cuts that keep only what POSIX promises (--disk-rules strict)");
+    if (s.nodes > 1 && frame.pace.tours.empty())
+      all.push_back(fmt::format("what only a tour shows of followers ({})",
+                                has_tours(frame) ? "none is possible here" : "--tour"));
     if (!frame.nemeses.empty()) return all;
     if (!traits.survives_wrong_clocks && std::ranges::count(frame.beside_all, "clock") == 0)
       all.emplace_back("wrong clocks (survives_wrong_clocks = true in the target file, or --nemesis all,clock)");
@@ -190,6 +203,62 @@ class ServerStrategy : public SearchStrategy {
   }
   Millis shrink_time() const override { return std::chrono::minutes(3); }
   bool simulates_real_failures() const override { return false; }
+
+ private:
+  std::optional<Pace> calibrated(const SwarmFrame& frame, RunSettings calm, bool must_be_valid) const {
+    calm.custom = maintenance_of(frame, calm);
+    std::optional<Pace> pace = calibrate(calm, system_, must_be_valid);
+    if (!pace || may_cut_power(frame, calm)) return pace;
+    std::erase_if(pace->crash_sites, [&frame](const nemesis::CrashSite& site) {
+      return !allows(frame, "kill") ||
+             (site.stage == nemesis::CrashSite::Stage::kFirstStart && !site.point.changes_files());
+    });
+    return pace;
+  }
+
+  // What a store can do without depends on the workload, whose requests may ask for other quorums or span shards.
+  std::map<std::string, std::vector<std::string>> tours_of(SwarmFrame frame) const {
+    std::vector<std::string> workloads = frame.workloads;
+    if (workloads.empty()) workloads = frame.workload.empty() ? system_.traits().data : std::vector{frame.workload};
+    std::map<std::string, std::vector<std::string>> tours;
+    frame.has_tours = true;
+    for (const std::string& workload : workloads) {
+      frame.workload = workload;
+      auto run = sample(frame, {{"sim", ""}, {"seed", "1"}});
+      if (run) run->cluster.spares = spares_needed(*run);
+      if (!run || !validate(*run, system_) || Signals::interrupted()) continue;
+      if (auto nodes = dispensable_nodes(*run, system_)) tours[workload] = std::move(*nodes);
+    }
+    return tours;
+  }
+
+  // The promises of a single node must be those of the cluster. With quorums, they may be stronger.
+  std::shared_ptr<const Pace> pace_alone(const SwarmFrame& frame, const RunSettings& cluster) const {
+    const std::optional<SwarmFrame> alone = with_one_node(frame, cluster);
+    if (!alone) return nullptr;
+    const auto calm = sample(*alone, {{"sim", ""}, {"seed", "1"}});
+    if (!calm || declared_guarantees(*calm)->order != declared_guarantees(cluster)->order) return nullptr;
+    const std::optional<Pace> pace = calibrated(*alone, *calm, true);
+    return pace && !pace->crash_sites.empty() ? std::make_shared<Pace>(*pace) : nullptr;
+  }
+
+  // The store's own settings stay as its file has them. `turn` counts the lower seeds with the same number of nodes.
+  RunSettings run_of(const SwarmFrame& frame, uint64_t seed, uint64_t turn, Random& random) const {
+    const std::string workload =
+        frame.workload.empty() ? nemesis::in_turn("workloads", system_.traits().data, turn) : frame.workload;
+    TypedFlags typed = {{"sim", ""}, {"workload", workload}};
+    if (frame.flags.contains("nodes")) typed["nodes"] = frame.flags.at("nodes");  // the quorums follow from it
+    RunSettings s = settings_of(with_cluster_flags(typed, frame), system_).value_or(simulated_run(system_, workload));
+    s.cluster.seed = seed;
+    s.concurrency = std::max({frame.pace.clients, 4 * s.nodes, has_transactions(s) ? 10 : 0});
+    if (!frame.target.empty()) s.target = frame.target;
+    if (const auto tour = frame.pace.tours.find(workload); tour != frame.pace.tours.end()) s.given_tour = tour->second;
+    nemesis::EpisodeSettings store = episodes_of_servers(s, frame, system_);
+    store.run.seed = turn;
+    if (!add_episodes(s, frame, store, true)) leave_faults_to_nemeses(s, frame, store, random);
+    choose_keys_and_speeds(s, system_, random);
+    return s;
+  }
 };
 
 }  // namespace

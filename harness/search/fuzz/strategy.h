@@ -87,6 +87,9 @@ class SearchStrategy {
   const System& system_;
 };
 
+// Adds the flags of `frame` from which settings_of() derives quorums and guarantees.
+TypedFlags with_cluster_flags(TypedFlags typed, const SwarmFrame& frame);
+
 // `system` must outlive the result.
 std::unique_ptr<SearchStrategy> search_strategy(const System& system);
 

@@ -39,11 +39,17 @@ void draw_keys(RunSettings& s, const SwarmFrame& frame, Random& random) {
   if (usage_of(data_of(s)).has_increments && random.chance(40)) s.shape.unidentified_percent = between(10, 100, random);
 }
 
+// The user's flags override what was chosen at random.
+RunSettings with_flags(RunSettings s, const SwarmFrame& frame) {
+  (void)read_flags(frame.flags, s);
+  use_disk_rules(s, frame);
+  return s;
+}
+
 RunSettings draw_candidate(const SearchStrategy& strategy, const SwarmFrame& frame, uint64_t seed, Random& random) {
   RunSettings s = strategy.candidate(frame, seed, random);
   if (std::ranges::count(s.nemeses, nemesis::kLongOutage) > 0) return with_long_outage(s, frame, strategy, random);
-  (void)read_flags(frame.flags, s);
-  use_disk_rules(s, frame);
+  s = with_flags(std::move(s), frame);
   s.cluster.spares = spares_needed(s);
   return s;
 }
@@ -165,7 +171,10 @@ RunSettings draw_swarm(const SwarmFrame& frame, const SearchStrategy& strategy, 
     s.cluster.seed = seed;
     // Picks new random settings if these contradict each other or leave no time for a fault.
     if (!is_possible(s, strategy.system())) continue;
-    strategy.vary(s, frame, random);
+    RunSettings varied = s;
+    strategy.vary(varied, frame, random);
+    varied = with_flags(std::move(varied), frame);
+    if (frame.flags.empty() || is_possible(varied, strategy.system())) s = std::move(varied);
     if (!is_seed_of_outage(s, frame, strategy.system())) return s;
     RunSettings aged = with_long_outage(s, frame, strategy, random);
     return is_possible(aged, strategy.system()) ? aged : s;

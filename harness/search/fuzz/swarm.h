@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -32,6 +33,9 @@ struct Pace {
   int operations = 50;                               // that an episode can afford
   int clients = 0;                                   // that a seed can afford
   std::map<std::string, std::string> wrappers = {};  // as in Testbed::Work
+  // Of a replicated database. By workload: the nodes that a new cluster can do without, one at a time.
+  std::map<std::string, std::vector<std::string>> tours = {};
+  std::shared_ptr<const Pace> alone = nullptr;  // its pace with one node, if it keeps its promises so
 };
 
 // The settings that are the same for all seeds. Whatever is left empty is picked at random for each seed.
@@ -48,6 +52,7 @@ struct SwarmFrame {
   Pace pace;
   std::vector<std::string> workloads;   // if not empty, each seed has one of these as `workload`
   std::vector<std::string> beside_all;  // the nemeses of --nemesis all,LIST: half of the seeds have only these
+  std::optional<bool> has_tours;        // if not set, seeds have them unless `nemeses` leaves out partitions
 };
 
 // The lower bound for the randomly picked nemesis interval, which is the mean time between two faults of one kind.

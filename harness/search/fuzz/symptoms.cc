@@ -86,10 +86,11 @@ bool is_only_a_wrong_sum(const FailureClass& failure, const Played& played) {
 
 std::string symptom_of(const FailureClass& failure) {
   if (!failure.signature.empty() || failure.checker == "crashes") return "";
-  const SymptomRank rank =
-      failure.checker == "recovery" ? kApart : rank_of_anomaly(checkers::anomaly_named(failure.anomaly));
-  return rank == kApart && failure.checker != "recovery" ? to_text(failure.symptom())
-                                                         : std::string(kSymptomTitles[rank]);
+  const checkers::Anomaly anomaly = checkers::anomaly_named(failure.anomaly);
+  if (failure.checker == "recovery" && anomaly != checkers::Anomaly::kToleranceIsLost)
+    return std::string(kSymptomTitles[kApart]);
+  const SymptomRank rank = rank_of_anomaly(anomaly);
+  return rank == kApart ? to_text(failure.symptom()) : std::string(kSymptomTitles[rank]);
 }
 
 bool begins_with_symptom(const std::string& name) {

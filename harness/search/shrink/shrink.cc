@@ -45,12 +45,14 @@ Shrunk shrink(const RunSettings& failing, const StillFails& still_fails, const S
   shrinking::Trial trial(failing, still_fails, options, progress);
   shrinking::Removal removal(trial);
   drop_performance_limits(trial);
+  shorten_tour(trial);
   trial.try_short_wait();
   do {
     removal.make_short();
     if (options.runs_are_slow) {
       simplify_lines(trial);
       simplify_at_once(trial);
+      shorten_tour(trial);
       continue;
     }
     size_t before = 0;

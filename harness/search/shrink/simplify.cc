@@ -178,6 +178,16 @@ void drop_performance_limits(Trial& trial) {
   drop([](RunSettings& s) { s.programs.most_latency = Millis(0); });
 }
 
+void shorten_tour(Trial& trial) {
+  const std::vector<std::string> nodes = tour_of(trial.settings());
+  if (nodes.empty() || trial.try_settings([](RunSettings& s) { tour_of(s).clear(); })) return;
+  // While the schedule is long, removing a line may change which node leads.
+  if (nodes.size() == 1 || trial.lines().size() == lines_of(*trial.original().schedule)) return;
+  for (const std::string& node : nodes) {
+    if (trial.try_settings([&node](RunSettings& s) { tour_of(s) = {node}; })) return;
+  }
+}
+
 void simplify_settings(Trial& trial) {
   // Ends the main phase at the first whole second after the last line.
   const Millis last = trial.lines().empty() ? Millis(0) : at(trial.lines().back());

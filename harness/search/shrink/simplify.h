@@ -7,6 +7,8 @@ namespace harness::shrinking {
 
 // Keeps only the limits that the failure is about. A correct store may miss the others on a part of the schedule.
 void drop_performance_limits(Trial& trial);
+// Removes the tour if the failure does not need it, or else all its nodes but one.
+void shorten_tour(Trial& trial);
 void simplify_settings(Trial& trial);
 void simplify_lines(Trial& trial);
 // In place of simplify_settings() if runs are slow: tries its likeliest steps together.

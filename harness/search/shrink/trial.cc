@@ -13,8 +13,9 @@ namespace {
 
 constexpr Millis kShortWait{5'000};
 
-Schedule schedule_of(const Lines& lines) {
+Schedule schedule_of(const Lines& lines, const RunSettings& settings) {
   Schedule schedule;
+  schedule.tour = tour_of(settings);
   for (const Line& line : lines) {
     if (const auto* operation = std::get_if<OperationEvent>(&line)) {
       schedule.operations.push_back(*operation);
@@ -47,7 +48,7 @@ Trial::Trial(const RunSettings& failing, const StillFails& still_fails, const Sh
     : still_fails_(still_fails), options_(options), progress_(progress), original_(failing) {
   assert(failing.schedule && failing.concurrency > 0 && "the settings are valid, and list their lines");
   lines_ = lines_in(*failing.schedule);
-  original_.schedule = schedule_of(lines_);
+  original_.schedule = schedule_of(lines_, failing);
   settings_ = best_ = original_;
   so_far_.lines_before = lines_.size();
   if (progress_) progress_(result());
@@ -110,7 +111,7 @@ bool Trial::attempt(RunSettings settings, Lines lines) {
   assert(lines.size() <= lines_.size() && "no step adds a line, so shrinking ends");
   assert(std::ranges::is_sorted(lines, {}, at) && "the runner executes lines in their order");
   if (over()) return false;
-  settings.schedule = schedule_of(lines);
+  settings.schedule = schedule_of(lines, settings);
   // The same number of spare hosts as `harness run --schedule` would use.
   settings.cluster.spares = spares_needed(settings);
   if (!why_illegal(settings, original_, options_.min_nodes).empty()) return false;

@@ -83,6 +83,7 @@ nemesis::Schedule executed_schedule(const RunSettings& settings, const checkers:
   replay.time_limit = main_phase_length(settings);
   schedule.header = schedule_header(replay);
   schedule.faults = executed;
+  schedule.tour = tour_of(settings);
   const auto kind = workloads::kind_of(settings.workload);
   for (const Event& event : history.events) {
     const bool operation = event.process != checkers::kNemesisProcess && event.type == EventType::kInvoke;

@@ -58,6 +58,37 @@ TEST(Recovery, SomeNodeTakesAWrite) {
   EXPECT_EQ(finding_of(taken, "recovery"), "valid");
 }
 
+// The tour ends with a stop at which no write was accepted without n1.
+Scenario failed_tour(const Map& more = {}) {
+  Scenario s = two_counters();
+  Value stop = Map{{"node", "n1"}, {"errors", Map{{"n2", "no leader"}}}, {"limit_ns", 1'000'000}};
+  for (const auto& [name, value] : more) stop.set(name, value);
+  s.phase(std::string(kTour)).fault(std::string(kTourStopRecord), stop).wait(std::chrono::seconds(1));
+  s.phase("heal").phase("final-reads").final_read(9, "a", "n2", 1).final_read(9, "b", "n2", 1);
+  return s;
+}
+
+TEST(Recovery, AHealedClusterMustAcceptWritesAtEachStopOfItsTour) {
+  EXPECT_EQ(finding_of(failed_tour(), "recovery"), "fault tolerance is lost");
+  EXPECT_EQ(finding_of(failed_tour({{"accepted_by", "n2"}}), "recovery"), "valid");
+  Scenario starved = failed_tour();
+  starved.history.lateness = std::chrono::seconds(2);
+  for (const Scenario& s : {failed_tour({{"allowed", "its members have changed"}}), starved}) {
+    const Result result = check(s.history, "recovery");
+    EXPECT_EQ(result.verdict, Verdict::kValid);
+    EXPECT_EQ(std::ranges::count(result.gaps, Gap::kTolerance, &Untested::gap), 1);
+  }
+}
+
+TEST(Recovery, ARunThatEndsDuringItsTourHasNoFinalReads) {
+  Scenario s = foreign_run("counter");
+  s.invoke(0, "add", "a", 1).ok(0).phase("heal").phase("final-reads").final_read(9, "a", "n2", 1);
+  EXPECT_EQ(finding_of(s, "recovery"), "valid");
+  s.phase(std::string(kTour)).invoke(0, "add", "a", 1, Map{{"tour", true}}).ok(0).final_read(9, "a", "n3", 1);
+  EXPECT_EQ(finding_of(s, "recovery"), "unknown");
+  EXPECT_NE(judge(s.history, {}).verdict, Verdict::kInvalid) << "the store is eventual, and has not settled";
+}
+
 TEST(Recovery, AQueueHasAnsweredWhenItIsEmpty) {
   Scenario s = foreign_run("queue");
   s.invoke(0, "enqueue", "q", "e1").ok(0).invoke(9, "dequeue", "q", {}, finally_through("n1")).ok(9, "e1");

@@ -179,5 +179,17 @@ INSTANTIATE_TEST_SUITE_P(Each, DrawnRunsOfAProgram,
                                          "lin-kv", "txn-list-append", "txn-rw-register", "kafka", "retried-counter",
                                          "quorum-kv"));
 
+TEST(DrawnRuns, EverySeedObeysTheFlagsThatItSharesWithRun) {
+  const auto dynamo = make_dynamo("dynamo-node", "");
+  const auto strategy = search_strategy(*dynamo);
+  SwarmFrame frame;
+  frame.flags = {{"replicas", "2"}, {"read-quorum", "2"}, {"merge", "union"}, {"partition", "halves"}, {"aim", "one"}};
+  for (uint64_t seed = 1; seed <= 200; ++seed) {
+    const std::vector<Flag> flags = all_flags(draw_swarm(frame, *strategy, seed));
+    for (const auto& [name, value] : frame.flags)
+      ASSERT_EQ(std::ranges::count(flags, Flag{name, value}), 1) << seed << " " << name;
+  }
+}
+
 }  // namespace
 }  // namespace harness
