@@ -118,9 +118,9 @@ def time_limit(case: Case, faults: list[str]) -> str:
     return "3s" if case.nemesis else "2s" if case.row.startswith("maelstrom") else "1500ms"
 
 
-def run(harness: Harness, case: Case) -> Ended:
+def run(harness: Harness, case: Case, *more: str) -> Ended:
     if case.simulated:
         needs_simulated_targets()
     faults = fault_flags(case)
     return harness("run --nodes 3 --seed 1 --json" + " --sim" * case.simulated, *store_flags(harness.folder, case), *faults,
-                   "--time-limit", time_limit(case, faults), expect=ANY_VERDICT)
+                   "--time-limit", time_limit(case, faults), *more, expect=ANY_VERDICT)

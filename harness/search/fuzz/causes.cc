@@ -265,8 +265,8 @@ std::vector<EffectNames> known_effects(FailureClass failure, const KnownFindings
 std::vector<NamedFinding> findings_of(const RunSettings& settings, const System& system, const Played& played,
                                       const KnownFindings& known, bool one_is_enough) {
   constexpr size_t kMaxRounds = 4;
-  // The tour only looks at the store, so it is no effect. It stays if the failures need it, and is then named only if
-  // they need nothing else.
+  // The tour stays only if the failures need it. Even then it is not named beside other effects, so that a bug has the
+  // same name whether or not a tour had to show it.
   const bool has_tour = !tour_of(settings).empty();
   if (has_tour) {
     RunSettings shorter = settings;
@@ -291,7 +291,7 @@ std::vector<NamedFinding> findings_of(const RunSettings& settings, const System&
       const auto confirmed = std::ranges::find_if(candidates, std::bind_front(&Naming::confirms, &naming));
       const EffectNames needed = confirmed != candidates.end() ? *confirmed : naming.needed_effects();
       const FailureClass& shown = *naming.plain().failure_like(failure.title);
-      failure = {shown.checker, shown.anomaly, "", needed.empty() && has_tour ? kOnlyTour : to_needs(needed),
+      failure = {shown.checker, shown.anomaly, "", needed.empty() && has_tour ? kDisconnectionEffect : to_needs(needed),
                  failure.title};
       if (std::ranges::any_of(findings, [&](const NamedFinding& each) { return covers(each.failure, failure); }))
         continue;

@@ -83,8 +83,7 @@ std::string to_needs(const EffectNames& names) {
 
 EffectNames effects_named(const std::string& needs) {
   EffectNames names;
-  if (needs == kNoFault || needs == kOnlyTour) return names;
-  for (size_t begin = 0, end = 0; begin < needs.size(); begin = end + kBetweenEffects.size()) {
+  for (size_t begin = 0, end = 0; needs != kNoFault && begin < needs.size(); begin = end + kBetweenEffects.size()) {
     end = std::min(needs.find(kBetweenEffects, begin), needs.size());
     names.insert(needs.substr(begin, end - begin));
   }

@@ -17,8 +17,6 @@ inline constexpr char kRestartEffect[] = "restart", kShutdownEffect[] = "shutdow
                       kTornEffect[] = "torn writes", kDiskErrorEffect[] = "disk error", kSlowDiskEffect[] = "slow disk",
                       kStallEffect[] = "stall", kDisconnectionEffect[] = "disconnection";
 
-inline constexpr char kOnlyTour[] = "a tour";  // what a finding needs if it has no effect, but shows only in a tour
-
 enum class EffectKind {
   kOfLines,     // that of some lines of the schedule, such as "stall"; it goes with them
   kOfRestart,   // a restart, or how it came about: a shutdown, a power loss, torn writes
