@@ -151,8 +151,14 @@ void take_trial_tour(RunContext& run) {
   const Absences::Stop whole = absences.without_nobody();
   if (!whole.accepted_by) return;
   std::vector<size_t> nodes = absences.members();
+  std::erase_if(nodes,
+                [&](size_t node) { return !std::ranges::contains(tour_of(run.settings), absences.name_of(node)); });
   std::ranges::rotate(nodes, std::ranges::find(nodes, absences.leader_after(whole).value_or(*whole.accepted_by)));
-  for (const size_t node : nodes) absences.record(absences.without(node));
+  for (const size_t node : nodes) {
+    const Absences::Stop stop = absences.without(node);
+    absences.record(stop);
+    if (!stop.accepted_by) break;
+  }
   absences.bring_back();
 }
 

@@ -14,7 +14,8 @@ inline constexpr size_t kMaxTourStops = 6;
 // Does nothing if the run has no tour.
 void take_tour(Aftermath& after);
 
-// For harness/session/trial_tour.h: makes a stop at every node, the leader first, and reads nothing.
+// For harness/session/trial_tour.h: stops once at each node of the tour, the leader first, until a stop fails. It reads
+// nothing.
 void take_trial_tour(RunContext& run);
 
 }  // namespace harness

@@ -138,6 +138,11 @@ def test_a_store_is_asked_only_for_what_a_new_cluster_can_do(store, harness, nee
     assert sorted(stop["node"] for stop in stops_of(harness) if "accepted_by" in stop) == nodes.split()
 
 
+def test_a_bug_that_the_first_run_triggers_does_not_lower_what_is_demanded(raft, harness):
+    run = raft("stops-appending", "run --sim --seed 1 --time-limit 1s --rate 20 --tour", expect=(VALID, INVALID))
+    assert last_line(harness) == "@end tour n1 n2 n3", run.text
+
+
 def test_a_store_without_failover_may_need_another_node_than_at_first(store, harness, folder):
     store("nobody", primary=2)
     for nodes, code in ("n2 n3", VALID), ("n1 n2 n3", INVALID):
