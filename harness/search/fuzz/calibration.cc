@@ -85,7 +85,7 @@ std::vector<nemesis::FaultEvent::Action> survivable_crashes(const SwarmFrame& fr
   return crashes;
 }
 
-std::optional<Pace> calibrate(RunSettings settings, const System& system, bool must_be_valid) {
+Pace calibrate(RunSettings settings, const System& system) {
   const Millis settles = settings.convergence_limit;
   const auto operations = settings.custom.empty() ? 0 : 1 + std::ranges::count(settings.custom, ',');
   settings.nemeses = {operations > 0 ? "custom" : "none"};
@@ -129,9 +129,8 @@ std::optional<Pace> calibrate(RunSettings settings, const System& system, bool m
       if (time <= begin + i * kStretch) work[i] = static_cast<double>(events);
     }
   };
-  const auto played =
-      play(settings, system, {.only = must_be_valid ? "" : "stats", .on_call = note, .on_progress = measure});
-  if (!played || (must_be_valid && played->judgement.verdict != checkers::Verdict::kValid)) return std::nullopt;
+  const auto played = play(settings, system, {.only = "stats", .on_call = note, .on_progress = measure});
+  if (!played) return {};
 
   Pace pace{.wrappers = played->wrappers};
   fit_load(work, *played, settings, settles, pace);

@@ -2,7 +2,6 @@
 // crash, and how many operations and clients a seed can afford.
 #pragma once
 
-#include <optional>
 #include <vector>
 
 #include "harness/search/fuzz/swarm.h"
@@ -16,8 +15,8 @@ namespace harness {
 std::vector<nemesis::FaultEvent::Action> survivable_crashes(const SwarmFrame& frame, const RunSettings& settings);
 
 // `settings` are those of any simulated run of the store; its `custom` lists the maintenance operations to try. A call
-// that is made a thousand times is one site, and so is one that is made once. There is no result if the run fails, or
-// if it `must_be_valid` and is not.
-std::optional<Pace> calibrate(RunSettings settings, const System& system, bool must_be_valid);
+// that is made a thousand times is one site, and so is one that is made once. The result is the default if the run
+// fails.
+Pace calibrate(RunSettings settings, const System& system);
 
 }  // namespace harness

@@ -126,6 +126,17 @@ std::optional<SwarmFrame> with_one_node(SwarmFrame frame, const RunSettings& s) 
   return frame;
 }
 
+// It has no restart, because a bad recovery is a finding, and no sign that the store needs more nodes.
+bool is_valid_without_faults(RunSettings s, const System& system) {
+  using namespace std::chrono_literals;
+  s.nemeses = {"none"};
+  s.time_limit = 2s;
+  s.rate = 40;
+  s.convergence_limit = std::min<Millis>(s.convergence_limit, 1s);
+  const auto played = play(s, system);
+  return played && played->judgement.verdict == checkers::Verdict::kValid;
+}
+
 class ServerStrategy : public SearchStrategy {
  public:
   using SearchStrategy::SearchStrategy;
@@ -148,11 +159,12 @@ class ServerStrategy : public SearchStrategy {
 
   Pace pace(const SwarmFrame& frame) const override {
     const auto calm = sample(frame, {{"sim", ""}, {"seed", "1"}});
-    std::optional<Pace> pace = calm ? calibrated(frame, *calm, false) : std::nullopt;
-    if (!pace) return {};
-    if (has_tours(frame)) pace->tours = tours_of(frame);
-    pace->alone = pace_alone(frame, *calm);
-    return *pace;
+    if (!calm) return {};
+    Pace pace = calibrated(frame, *calm);
+    if (pace.clients == 0) return pace;  // the store does not run
+    if (has_tours(frame)) pace.tours = tours_of(frame);
+    pace.alone = pace_alone(frame, *calm);
+    return pace;
   }
 
   std::vector<std::string> goals(const SwarmFrame& frame) const override {
@@ -205,11 +217,11 @@ class ServerStrategy : public SearchStrategy {
   bool simulates_real_failures() const override { return false; }
 
  private:
-  std::optional<Pace> calibrated(const SwarmFrame& frame, RunSettings calm, bool must_be_valid) const {
+  Pace calibrated(const SwarmFrame& frame, RunSettings calm) const {
     calm.custom = maintenance_of(frame, calm);
-    std::optional<Pace> pace = calibrate(calm, system_, must_be_valid);
-    if (!pace || may_cut_power(frame, calm)) return pace;
-    std::erase_if(pace->crash_sites, [&frame](const nemesis::CrashSite& site) {
+    Pace pace = calibrate(calm, system_);
+    if (may_cut_power(frame, calm)) return pace;
+    std::erase_if(pace.crash_sites, [&frame](const nemesis::CrashSite& site) {
       return !allows(frame, "kill") ||
              (site.stage == nemesis::CrashSite::Stage::kFirstStart && !site.point.changes_files());
     });
@@ -238,8 +250,9 @@ class ServerStrategy : public SearchStrategy {
     if (!alone) return nullptr;
     const auto calm = sample(*alone, {{"sim", ""}, {"seed", "1"}});
     if (!calm || declared_guarantees(*calm)->order != declared_guarantees(cluster)->order) return nullptr;
-    const std::optional<Pace> pace = calibrated(*alone, *calm, true);
-    return pace && !pace->crash_sites.empty() ? std::make_shared<Pace>(*pace) : nullptr;
+    if (!is_valid_without_faults(*calm, system_)) return nullptr;
+    const Pace pace = calibrated(*alone, *calm);
+    return pace.crash_sites.empty() ? nullptr : std::make_shared<Pace>(pace);
   }
 
   // The store's own settings stay as its file has them. `turn` counts the lower seeds with the same number of nodes.

@@ -5,7 +5,8 @@ import sys
 
 import pytest
 
-from support.programs import BAD_INPUT, INVALID, PROGRAMS, TREE, UNKNOWN, VALID, needs_faults, needs_simulated_targets
+from support.programs import (ANY_VERDICT, BAD_INPUT, INVALID, PROGRAMS, TREE, UNKNOWN, VALID, needs_faults,
+                              needs_simulated_targets)
 
 RAFT = TREE / "tests/bench/raft_server"
 # One node has all data, and the others redirect to it. It accepts a write, depending on `needs`:
@@ -188,6 +189,15 @@ def test_some_seeds_have_one_node_so_that_no_replica_hides_a_bad_recovery(raft, 
     search = "fuzz --workload counter --nemesis kill --runs 30 --jobs 1 --first-only --shrink-time 0s --json"
     [found] = raft("never-campaigns", search, expect=INVALID).json["found"]
     assert " nodes=1 " in (harness.folder / found["folder"] / "schedule.txt").read_text()
+
+
+@pytest.mark.slow
+def test_a_node_that_forgets_everything_at_each_restart_is_tried_alone(raft, harness, folder):
+    command = '["sh", "-c", "rm -f $3/*; exec $0 $@", "{env:RAFT_SERVER}"'
+    (folder / "forgets.toml").write_text((RAFT / "raft.toml").read_text().replace('["{env:RAFT_SERVER}"', command))
+    search = harness("fuzz --target forgets.toml --nemesis kill --runs 1 --shrink-time 0s", expect=ANY_VERDICT,
+                     RAFT_BUG="none", RAFT_SERVER=str(PROGRAMS / "raft-server"))
+    assert "also works with one node" in search.text
 
 
 @pytest.mark.slow
