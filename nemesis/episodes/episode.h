@@ -44,7 +44,7 @@ enum Trait : unsigned {
   // Of the episode:
   kFollows = 1U << 23,  // the one before has only just ended
   // Of the store again:
-  kAlone = 1U << 24,  // it has one node
+  kAlone = 1U << 24,  // it has one node, and the seed several episodes
   // Of --aim, which allows all of these if it is not given:
   kAtOne = 1U << 25,
   kAtLeader = 1U << 26,

@@ -22,7 +22,7 @@ unsigned traits_of(const EpisodeSettings& store) {
   unsigned traits = 0;
   for (const auto& [trait, holds] :
        {std::pair(kPeers, nodes >= 2),
-        {kAlone, nodes == 1},
+        {kAlone, nodes == 1 && store.episodes > 1},
         {kThree, nodes >= 3},
         {kFour, nodes >= 4},
         {kElects, store.has_leader && nodes >= 2},

@@ -466,7 +466,7 @@ constexpr Row kFaults[] = {
   {"shut down",                    1, "terminate",  kDurable,             terminate,           kUsual | kEnds | kLocal},
   {"power cut",                    4, "power-loss", kDurable,             cut_power,           kUsual | kEnds | kLocal},
   {"crashes after answers",        8, "",           kSites,               crash_after_answer,  kUsual | kEnds | kLocal},
-  {"crashes at known calls",       9, "",           kSites | kPeers,      crash_at_next_sites<nothing>, kUsual | kEnds | kLocal},
+  {"crashes at known calls",       9, "",           kSites,               crash_at_next_sites<nothing>, kUsual | kEnds | kLocal},
   {"crashes and second restarts", 16, "",           kSites | kAlone,      crash_at_next_sites<write_and_restart>, kUsual | kEnds | kLocal},
   {"crash at any call",            1, "",           kSites,               crash_at_any_call,   kUsual | kEnds | kLocal},
   {"crashes in the first start",   4, "",           kFirstSites | kAtAny, crash_first_start},

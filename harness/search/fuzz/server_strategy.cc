@@ -268,7 +268,8 @@ class ServerStrategy : public SearchStrategy {
     if (const auto tour = frame.pace.tours.find(workload); tour != frame.pace.tours.end()) s.given_tour = tour->second;
     nemesis::EpisodeSettings store = episodes_of_servers(s, frame, system_);
     store.run.seed = turn;
-    if (!add_episodes(s, frame, store, true)) leave_faults_to_nemeses(s, frame, store, random);
+    const bool some_are_thin = system_.traits().nodes > 1;  // else a seed is cheap, and a long one is slow to shrink
+    if (!add_episodes(s, frame, store, some_are_thin)) leave_faults_to_nemeses(s, frame, store, random);
     choose_keys_and_speeds(s, system_, random);
     return s;
   }
