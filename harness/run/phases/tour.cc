@@ -38,6 +38,14 @@ bool is_invalid_already(RunContext& run) {
   return judge(run.recorder.settled(), how).verdict == checkers::Verdict::kInvalid;
 }
 
+// The members that the tour may cut off.
+std::vector<size_t> nodes_of_tour(const RunContext& run, const Absences& absences) {
+  std::vector<size_t> nodes = absences.members();
+  std::erase_if(nodes,
+                [&](size_t node) { return !std::ranges::contains(tour_of(run.settings), absences.name_of(node)); });
+  return nodes;
+}
+
 class Tour {
  public:
   explicit Tour(Aftermath& after) : after_(after) {}
@@ -68,7 +76,7 @@ class Tour {
     has_new_answers();
   }
 
-  bool may_be_away(size_t node) const { return std::ranges::contains(tour_of(run_.settings), absences_.name_of(node)); }
+  bool may_be_away(size_t node) const { return std::ranges::contains(nodes_, node); }
 
   // Follows the leader until all nodes have led. If there is none, each node is away once, and the one that has just
   // accepted a write goes first.
@@ -78,8 +86,8 @@ class Tour {
       if (have_led_.size() == absences_.members().size()) return std::nullopt;
       if (may_be_away(*leader)) return leader;
     }
-    std::vector<size_t> left = absences_.members();
-    std::erase_if(left, [this](size_t node) { return !may_be_away(node) || been_away_.contains(node); });
+    std::vector<size_t> left = nodes_;
+    std::erase_if(left, [this](size_t node) { return been_away_.contains(node); });
     if (left.empty() || run_.ended()) return std::nullopt;
     return std::ranges::contains(left, stop.accepted_by) ? stop.accepted_by : left.front();
   }
@@ -131,6 +139,7 @@ class Tour {
   Aftermath& after_;
   RunContext& run_ = after_.run;
   Absences absences_{run_};
+  const std::vector<size_t> nodes_ = nodes_of_tour(run_, absences_);
   bool is_under_way_ = false;  // it has written since the last final reads
   std::set<size_t> been_away_, have_led_;
   std::set<std::pair<std::string, std::string>> answers_;  // keys and values
@@ -150,9 +159,7 @@ void take_trial_tour(RunContext& run) {
   Absences absences(run);
   const Absences::Stop whole = absences.without_nobody();
   if (!whole.accepted_by) return;
-  std::vector<size_t> nodes = absences.members();
-  std::erase_if(nodes,
-                [&](size_t node) { return !std::ranges::contains(tour_of(run.settings), absences.name_of(node)); });
+  std::vector<size_t> nodes = nodes_of_tour(run, absences);
   std::ranges::rotate(nodes, std::ranges::find(nodes, absences.leader_after(whole).value_or(*whole.accepted_by)));
   for (const size_t node : nodes) {
     const Absences::Stop stop = absences.without(node);
