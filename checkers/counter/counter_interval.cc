@@ -18,13 +18,15 @@ constexpr int64_t kWidest = 4096;  // if a read's interval of possible values is
 // A sweep over the moments at which operations begin and end.
 class Sweep {
  public:
-  Sweep(const CounterHistory& counter, Findings& findings, CounterReadsJudged& judged)
+  // Without `findings` it only looks for the last correct read.
+  Sweep(const CounterHistory& counter, Findings* findings, CounterReadsJudged& judged)
       : counter_(counter), findings_(findings), judged_(judged) {
     acknowledged_.add(counter.initial());
     attempted_.add(counter.initial());
   }
 
   void run();
+  const Operation* last_correct() const { return last_correct_; }
 
  private:
   // The state of the sweep at the moment when a read began.
@@ -41,12 +43,15 @@ class Sweep {
   void end(const Operation& operation);
   void judge(const Operation& read, const Under& under);
   bool reachable(int64_t rest, const CounterInterval& interval, const Under& under) const;
-  void report(const Operation& read, const Under& under, const CounterInterval& interval);
+  bool is_possible(const Operation& read, const Under& under) const;
+  void report(const Operation& read, const Under& under);
   static bool is_add(const Operation& operation) { return operation.is(Op::kAdd); }
 
   const CounterHistory& counter_;
-  Findings& findings_;
+  Findings* findings_;
   CounterReadsJudged& judged_;
+  Corrections corrections_{counter_};
+  const Operation* last_correct_ = nullptr;  // the read that began last among those with a possible value
 
   CounterSums acknowledged_, attempted_;
   std::vector<const Operation*> begun_;  // adds, in order of invocation
@@ -112,7 +117,12 @@ void Sweep::end(const Operation& operation) {
     return;
   }
   const auto under = under_way_.find(&operation);
-  if (!operation.final()) judge(operation, under->second);
+  if (findings_ != nullptr) {
+    if (!operation.final()) judge(operation, under->second);
+  } else if ((last_correct_ == nullptr || last_correct_->invoked < operation.invoked) &&
+             is_possible(operation, under->second)) {
+    last_correct_ = &operation;
+  }
   under_way_.erase(under);
   measure_by(operation);
 }
@@ -137,16 +147,20 @@ void Sweep::measure_by(const Operation& read) {
   earlier_ = std::move(kept);
 }
 
-void Sweep::judge(const Operation& read, const Under& under) {
+bool Sweep::is_possible(const Operation& read, const Under& under) const {
   const int64_t value = read.result().integer();
   const CounterInterval interval = interval_of(under.must, attempted_);
+  return interval.contains(value) && reachable(value - under.must.total(), interval, under);
+}
+
+void Sweep::judge(const Operation& read, const Under& under) {
+  const int64_t value = read.result().integer();
   ++judged_.by_interval;
-  if (!interval.contains(value) || !reachable(value - under.must.total(), interval, under))
-    return report(read, under, interval);
+  if (!is_possible(read, under)) return report(read, under);
   if (under.earlier == nullptr || attempted_.down != 0) return;
   ++judged_.against_an_earlier_one;
   if (value >= under.at_least) return;
-  findings_.add([&] {
+  findings_->add([&] {
     const Operation& earlier = *under.earlier;
     return prove(Anomaly::kCounterWentBack, {&earlier, &read},
                  Text("{}.\nCounting the increments that began and ended between them, {B} must be at least {}, since "
@@ -175,14 +189,23 @@ bool Sweep::reachable(int64_t rest, const CounterInterval& interval, const Under
   return sums.test(static_cast<size_t>(rest - lowest));
 }
 
-void Sweep::report(const Operation& read, const Under& under, const CounterInterval& interval) {
-  findings_.add([&] {
+void Sweep::report(const Operation& read, const Under& under) {
+  findings_->add([&] {
+    const CounterInterval interval = interval_of(under.must, attempted_);
     const int64_t value = read.result().integer(), must = under.must.total();
     const bool outside = !interval.contains(value);
     const auto is_due = [&read](const Operation& add) { return add.ok() && add.returned < read.invoked; };
-    const CounterBlame guess =
+    CounterBlame guess =
         blame(counter_,
               {.value = value, .possible = {interval.low, interval.high}, .is_due = is_due, .ended = read.returned});
+    const Bounds ever = counter_.attempted(read);
+    const Family family = family_of(guess.anomaly);
+    const bool may_be_old =
+        family == Family::kLoss || (family == Family::kWrongSum && ever.low <= value && value <= ever.high);
+    if (const Text correction = may_be_old ? corrections_.of(read) : Text(); !correction.empty()) {
+      guess.anomaly = Anomaly::kStaleRead;
+      guess.words = correction;
+    }
     std::vector<const Operation*> few = guess.suspects;
     few.push_back(&read);
     Text open;
@@ -213,8 +236,21 @@ void Sweep::report(const Operation& read, const Under& under, const CounterInter
 
 }  // namespace
 
+Text Corrections::of(const Operation& read) {
+  if (!last_correct_) {
+    CounterReadsJudged unused;
+    Sweep sweep(counter_, nullptr, unused);
+    sweep.run();
+    last_correct_ = sweep.last_correct();
+  }
+  const Operation* later = *last_correct_;
+  if (later == nullptr || later->invoked < read.returned) return {};
+  return {"\nA later read ({}) returned {}, which fits all acknowledged updates.", moment(later->invoked),
+          later->result().integer()};
+}
+
 void check_counter_reads(const CounterHistory& counter, Findings& findings, CounterReadsJudged& judged) {
-  Sweep(counter, findings, judged).run();
+  Sweep(counter, &findings, judged).run();
 }
 
 }  // namespace checkers

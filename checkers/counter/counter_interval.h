@@ -9,6 +9,8 @@
 // - monotone: without decrements, the read is at least an earlier read plus all increments wholly between the two.
 #pragma once
 
+#include <optional>
+
 #include "checkers/counter/counter_history.h"
 #include "checkers/explain.h"
 
@@ -22,5 +24,17 @@ struct CounterReadsJudged {
 
 // Takes O(n log n) for a key with n operations. Final reads are not checked here, but in counter.cc.
 void check_counter_reads(const CounterHistory& counter, Findings& findings, CounterReadsJudged& judged);
+
+// Tells a stale read from a lasting error. It sweeps the history when it is first asked.
+class Corrections {
+ public:
+  explicit Corrections(const CounterHistory& counter) : counter_(counter) {}
+  // A step of a proof about a read that began after `read`, and fits all acknowledged adds. Empty if there is none.
+  Text of(const Operation& read);
+
+ private:
+  const CounterHistory& counter_;
+  std::optional<const Operation*> last_correct_;  // may be null
+};
 
 }  // namespace checkers

@@ -6,6 +6,7 @@
 #include <cassert>
 
 #include "checkers/counter/counter_history.h"
+#include "checkers/counter/counter_interval.h"
 #include "checkers/counter/traceable.h"
 #include "checkers/quorum_reads/quorum_reads.h"
 
@@ -74,6 +75,7 @@ class CounterReads {
 
   const CheckerInput& input_;
   const CounterHistory& counter_;
+  Corrections corrections_{counter_};
   QuorumTally& tally_;
   OverlappingWrites overlapping_{tally_.overlap};
   Acknowledged ups_, downs_;
@@ -169,12 +171,13 @@ void CounterReads::judge(const Operation& read) {
     }
     assert(last != nullptr);
     // The sum alone cannot tell a missed update from one of the other sign that counted twice.
-    return prove(other == 0   ? Anomaly::kStaleRead
-                 : misses_ups ? Anomaly::kSumTooLow
-                              : Anomaly::kSumTooHigh,
+    const Text correction = other == 0 ? Text() : corrections_.of(read);
+    return prove(other == 0 || !correction.empty() ? Anomaly::kStaleRead
+                 : misses_ups                      ? Anomaly::kSumTooLow
+                                                   : Anomaly::kSumTooHigh,
                  {last, &read},
                  Text("{A} returned before {B} began.\n{B} had to include {}, because {}.\n{}, so {B} had to return at "
-                      "{} {}.\nYet it returned {}.",
+                      "{} {}.\nYet it returned {}.{}",
                       how_many == 1 ? letter(0)
                                     : fmt::format("all {} acknowledged by then ({:+d} in total)",
                                                   count(how_many, misses_ups ? "increment" : "decrement"), must),
@@ -182,7 +185,7 @@ void CounterReads::judge(const Operation& read) {
                       fmt::format(fmt::runtime(other == 0 ? "No update can have {0} the counter"
                                                           : "Other updates can have {0} the counter by at most {1}"),
                                   misses_ups ? "lowered" : "raised", std::abs(other)),
-                      misses_ups ? "least" : "most", must + other, value));
+                      misses_ups ? "least" : "most", must + other, value, correction));
   });
 }
 

@@ -327,7 +327,7 @@ void print_remarks(Terminal& terminal, const CampaignState& state, const Campaig
     const auto fits = [&line](const FoundClass& each) { return KnownFindings::matches(line, each.failure); };
     if (std::ranges::none_of(state.known, fits)) terminal.print_line("  known, but not seen  " + defused(line));
   }
-  if (!state.difference.empty()) return;
+  if (!state.difference.empty() || state.interrupted) return;
   for (const FoundClass& found : state.found) {
     const std::vector<std::string> lines = strategy.remarks(found, settings);
     if (!lines.empty()) terminal.print_line(fmt::format("\n  {}", fmt::join(lines, "\n  ")));
@@ -368,6 +368,7 @@ int fuzz_command(const TypedFlags& of_seeds, TypedFlags of_search) {
   if (state.seeds > 0 || state.error.empty()) print_speed(terminal, state, settings);
   print_findings(terminal, state, task.arguments);
   print_remarks(terminal, state, settings, strategy);
+  print_given_up(terminal, settings.known.lines);
   const checkers::Verdict verdict = verdict_of_search(state, !state.interrupted && state.error.empty());
   if (auto saved = write_search_file(file, task, searched, std::string(checkers::to_string(verdict))); !saved)
     complain(0, saved.error());

@@ -158,6 +158,9 @@ int merge_command(const MergeFlags& flags) {
   const SearchTask& task = searches->front().task;
   print_merge_summary(terminal, *merged, searches->size());
   print_findings(terminal, state, task.arguments);
+  std::vector<std::string> known;
+  for (const FoundClass& each : state.known) known.push_back(to_text(each.failure));
+  print_given_up(terminal, known);
   print_missing(terminal, *merged, task);
 
   const bool complete = merged->missing.empty() && merged->errors.empty();

@@ -202,8 +202,8 @@ checkers::Value class_to_value(const FoundClass& found) {
   value.set("anomaly", found.failure.anomaly);
   value.set("name", to_text(found.failure));
   value.set("signature", found.failure.signature);
-  if (!found.failure.needs.empty()) value.set("needs", found.failure.needs);
-  if (!found.failure.title.empty()) value.set("symptom", found.failure.title);
+  if (found.failure.needs) value.set("needs", to_text(*found.failure.needs));
+  if (found.failure.symptom) value.set("symptom", title_of(found.failure));
   if (!found.from.empty()) value.set("from", found.from);
   value.set("seeds", found.seeds.size());
   value.set("first_seed", std::to_string(found.first_seed));
@@ -284,6 +284,12 @@ void print_findings(Terminal& terminal, const CampaignState& state, const std::v
   terminal.print_line(
       "  " + terminal.paint(Colour::kYellow, "not repeatable") + "  " +
       wrap(fmt::format("{}. Failures therefore cannot be replayed or shrunk. {}", state.difference, kHowToRepeat), 18));
+}
+
+void print_given_up(Terminal& terminal, const std::vector<std::string>& known_lines) {
+  if (!known_lines.empty()) terminal.print_line("");
+  for (const std::string& line : known_lines)
+    terminal.print_line("  not tested, because it is known: " + defused(given_up_by(line)));
 }
 
 std::string why_search_is_unknown(const CampaignState& state) {

@@ -21,6 +21,8 @@ CampaignProgress progress_on(Terminal& terminal);
 // Prints what was not tested, and each failure class with its shrunk schedule, or with the reason why it was not
 // shrunk.
 void print_findings(Terminal& terminal, const CampaignState& state, const std::vector<std::string>& arguments);
+// Says for each of these lines of --known what the search does not test.
+void print_given_up(Terminal& terminal, const std::vector<std::string>& known_lines);
 
 // Explains why a schedule is still long, if it is and if it requires a limit (harness/search/shrink/legal.h).
 void print_why_long(Terminal& terminal, const Smallest& smallest, const std::string& indent);

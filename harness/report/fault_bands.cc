@@ -195,8 +195,10 @@ class Bands {
     const auto [place, is_new] = latest_.try_emplace({kind, node}, bands_.size());
     if (!is_new) {
       FaultBand& open = bands_[place->second];
-      // Skips a repeat: the history records each fault action twice, at its start and at its completion.
-      if (open.to == nullptr && open.text == text && open.side == side) return;
+      // Skips a repeat: the history records each fault action twice, at its start and at its completion. The action
+      // that ends it may start in between.
+      const bool is_completion = at.fields["done"].boolean() && at.f == open.from->f;
+      if ((open.to == nullptr || is_completion) && open.text == text && open.side == side) return;
       if (open.to == nullptr) open.to = &at;
       place->second = bands_.size();
     }

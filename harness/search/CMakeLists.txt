@@ -1,6 +1,6 @@
-# `harness run --sim` needs these two, to find out whether a program repeats.
+# `harness run --sim` needs these, to find out whether a program repeats.
 target_sources(harness_lib PRIVATE fuzz/play.cc)
-cold_sources(harness_lib fuzz/repeatable.cc)
+cold_sources(harness_lib fuzz/failure.cc fuzz/needs.cc fuzz/repeatable.cc)
 
 target_sources(harness_search PRIVATE
   explore/explore.cc
@@ -27,16 +27,20 @@ cold_sources(harness_search
   fuzz/memory.cc
   fuzz/merge.cc
   fuzz/moments.cc
+  fuzz/naming.cc
   fuzz/origin.cc
   fuzz/outages.cc
   fuzz/pace.cc
   fuzz/recheck.cc
   fuzz/repeat.cc
+  fuzz/replays.cc
   fuzz/run_effects.cc
   fuzz/search_file.cc
   fuzz/seed_report.cc
   fuzz/seed_set.cc
   fuzz/server_strategy.cc
+  fuzz/shrinking.cc
+  fuzz/stand_ins.cc
   fuzz/strategy.cc
   fuzz/swarm.cc
   fuzz/symptoms.cc

@@ -22,6 +22,7 @@ add_executable(harness_test
   search/fuzz/drawn_runs_test.cc
   search/shrink/legal_test.cc
   search/fuzz/programs_test.cc
+  search/fuzz/failure_test.cc
   search/fuzz/repeat_test.cc
   search/shrink/shrink_test.cc
   session/parallel/children_test.cc

@@ -97,6 +97,11 @@ Contradiction contradiction_of(const Subject& subject, const Selection& selectio
                               latest(checkers::Op::kDelete)};
     if (clash.read != nullptr && clash.write != nullptr && clash.earlier != nullptr) return clash;
   }
+  // The gist of such a proof begins with the operation that it blames. Others may overlap that, and return later.
+  if (const checkers::Text& gist = subject.found->proof.gist; subject.is(Anomaly::kNoOrder) && !gist.empty()) {
+    const auto blamed = std::ranges::find(cited, gist.parts.front().event, &Operation::invoked);
+    if (blamed != cited.end()) return {Clash::kOther, *blamed};
+  }
   for (const Operation* each : cited) {
     const auto origin = selection.wrong.find(each);
     if (origin != selection.wrong.end() && origin->second.newer != nullptr) return by_origin(*each, origin->second);

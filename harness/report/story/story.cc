@@ -77,6 +77,17 @@ void add_other_reads(Draft& draft) {
   if (!text.empty()) draft.story.conclusions.push_back(std::move(text));
 }
 
+// The failure of a shrunk run needs all its operations, also those on other keys. Only such a run has needed faults.
+void add_rest_of_shrunk_run(Draft& draft) {
+  const Background& background = draft.background;
+  if (!draft.is_violation() || background.needed_faults.empty() || !background.promises.store.has_target_file()) return;
+  for (const Operation& each : background.operations.all()) {
+    if (checkers::is_of_main_phase(*each.invocation) && each.start() <= draft.shown_at() &&
+        !std::ranges::contains(draft.story.moments, each.invoked, &Moment::operation))
+      add_operation(draft, each);
+  }
+}
+
 void tidy(Story& story) {
   story.sentence = on_one_line(story.sentence);
   for (std::string& each : story.circumstances) each = on_one_line(each);
@@ -139,6 +150,7 @@ void tell_operations(Draft& draft) {
   for (const Operation* rival : selection.rivals) {
     if (std::ranges::count(selection.chosen, rival) == 0) add_operation(draft, *rival);
   }
+  add_rest_of_shrunk_run(draft);
   if (!draft.story.among_clients) add_messages(draft);
   add_faults(draft);
   if (!draft.story.among_clients) add_states(draft);

@@ -9,17 +9,11 @@
 #include <utility>
 
 #include "harness/base/signals.h"
-#include "harness/search/fuzz/causes.h"
 #include "harness/search/fuzz/finding.h"
 #include "harness/search/fuzz/memory.h"
-#include "harness/search/fuzz/repeatable.h"
 #include "harness/search/fuzz/seed_report.h"
-#include "harness/search/fuzz/symptoms.h"
 #include "harness/session/parallel/children.h"
-#include "harness/session/results/artifacts.h"
 #include "harness/session/results/store.h"
-#include "harness/settings/calm_start.h"
-#include "harness/settings/run_flags.h"
 
 namespace harness {
 
@@ -35,22 +29,16 @@ bool is_in_range(uint64_t seed, const CampaignSettings& settings) {
   return settings.runs == 0 || seed - settings.first_seed < static_cast<uint64_t>(settings.runs);
 }
 
-std::expected<RunSettings, std::string> settings_of(uint64_t seed, const std::string& from,
-                                                    const CampaignSettings& settings, const SearchStrategy& strategy) {
-  return parse_origin(from).and_then(
-      [&](const SeedOrigin& origin) { return settings_of_seed(settings.frame, strategy, seed, origin); });
-}
-
 // The work of one worker process: every `settings.jobs`th seed from `first` on. If the strategy learns, it runs only
 // that seed, because the next one depends on what all workers have reported by then.
 int search_seeds(const CampaignSettings& settings, const SearchStrategy& strategy, uint64_t first,
-                 const SeedOrigin& origin, const EarlierFindings& earlier, const Report& report) {
+                 const SeedOrigin& origin, const EarlierFindings& earlier, bool may_replay, const Report& report) {
   std::set<FailureClass> seen;
   const auto send = [&report](const SeedReport& each) { report(to_value(each)); };
   for (uint64_t seed = first; is_in_range(seed, settings); seed += static_cast<uint64_t>(settings.jobs)) {
     send({seed, SeedReport::Stage::kBegun});
     const SeedReport ended =
-        run_seed(settings.frame, strategy, seed, origin, seed == settings.first_seed, earlier, seen, send);
+        run_seed(settings.frame, strategy, seed, origin, seed == settings.first_seed, earlier, may_replay, seen, send);
     send(ended);
     if (ended.stage == SeedReport::Stage::kInterrupted || strategy.learns()) break;
   }
@@ -76,7 +64,7 @@ class SeedSearch {
       if (settings_.first_only && !state_.found.empty() && !lower_seed_is_unfinished()) break;
       state_.naming.clear();
       for (const Job& job : jobs_) {
-        if (job.unnamed) state_.naming.emplace(job.seed, job.unnamed->failures.front());
+        if (job.unnamed) state_.naming.emplace(job.seed, job.unnamed->failures.front().as_checked());
       }
       if (progress_) progress_(state_, nullptr);
       if (Clock::now() - saved_ >= kSaveInterval) save();
@@ -135,18 +123,15 @@ class SeedSearch {
     if (auto saved = settings_.save(state_); !saved && state_.error.empty()) state_.error = saved.error();
   }
 
-  // Replays have a budget: a few failing seeds, and then one seed in sixteen. Beyond it, what looks like a finding of
-  // this search counts as that. A name of --known is never trusted so, because a mistake would change the verdict.
   EarlierFindings earlier_findings() const {
-    constexpr int64_t kFirstFew = 3, kThenOneIn = 16;
-    EarlierFindings earlier{settings_.known, {}, settings_.first_class_only};
-    for (const FoundClass& each : state_.known) earlier.named.lines.push_back(to_text(each.failure));
-    for (const FoundClass& each : state_.found) {
-      earlier.named.lines.push_back(to_text(each.failure));
-      if (replayed_seeds_ >= kFirstFew + state_.seeds / kThenOneIn) earlier.trusted.push_back(each.failure);
-    }
+    EarlierFindings earlier{settings_.known};
+    for (const FoundClass& each : state_.found) earlier.found.push_back(each.failure);
     return earlier;
   }
+
+  // Replays may simulate a third as much as the seeds. Beyond that, what looks like a new finding of this search counts
+  // as that. A known name is never trusted so, because a mistake would change the verdict.
+  bool may_replay() const { return replayed_time_ * 3 <= state_.virtual_time; }
 
   void start_job(uint64_t seed, const std::string& earlier_crash = "") {
     if (!is_in_range(seed, settings_)) return;
@@ -154,8 +139,9 @@ class SeedSearch {
                               : memory_                    ? memory_->choose(seed)
                                                            : SeedOrigin();
     const EarlierFindings earlier = earlier_findings();
-    children_.start(
-        [&](const Report& report) { return search_seeds(settings_, strategy_, seed, origin, earlier, report); });
+    children_.start([&](const Report& report) {
+      return search_seeds(settings_, strategy_, seed, origin, earlier, may_replay(), report);
+    });
     jobs_.push_back({seed, false, earlier_crash, origin});
   }
 
@@ -194,7 +180,7 @@ class SeedSearch {
     Children children;
     children.start([&](const Report&) {
       const auto run =
-          settings_of(state_.aborted_seeds.ranges().begin()->first, state_.aborted_from, settings_, strategy_);
+          settings_of_seed(state_.aborted_seeds.ranges().begin()->first, state_.aborted_from, settings_, strategy_);
       if (run) keep_failed_run(*run, strategy_.system(), folder);
       return 0;
     });
@@ -214,7 +200,7 @@ class SeedSearch {
       if (!report.needed_faults.empty()) found.needed_faults = report.needed_faults[rank];
       count_failure(found);
     }
-    replayed_seeds_ += report.processor_times.contains("replays") ? 1 : 0;
+    replayed_time_ += report.replayed_time;
     state_.continued_seeds += origin.empty() ? 0 : 1;
     if (memory_) memory_->learn(seed, origin, report.moments);
     for (const auto& [goal, seeds] : report.coverage) state_.coverage[goal] += seeds;
@@ -295,154 +281,33 @@ class SeedSearch {
   std::optional<SearchMemory> memory_;
   uint64_t next_seed_ = settings_.first_seed;  // for a new worker
   Children children_;
-  std::vector<Job> jobs_;           // the job of each worker process, indexed by the worker's id
-  SeedSet finished_;                // the finished seeds, stored as offsets from the first seed
-  Clock::duration naming_time_{0};  // of all workers together
-  int64_t replayed_seeds_ = 0;      // to name their failures
-  bool is_refused_ = false;         // state_.why_aborted says that the nodes cannot be simulated
+  std::vector<Job> jobs_;                      // the job of each worker process, indexed by the worker's id
+  SeedSet finished_;                           // the finished seeds, stored as offsets from the first seed
+  Clock::duration naming_time_{0};             // of all workers together
+  std::chrono::nanoseconds replayed_time_{0};  // virtual, to name failures
+  bool is_refused_ = false;                    // state_.why_aborted says that the nodes cannot be simulated
   CampaignState state_;
 };
 
-std::optional<Millis> time_of_failure(const checkers::Witness& witness, const checkers::History& history) {
-  const auto crash = std::ranges::find_if(history.exits, [&](const checkers::NodeExit& each) {
-    return !each.expected && witness.replicas == std::vector{each.node};
-  });
-  if (witness.family() == checkers::Family::kNodeFailure && crash != history.exits.end())
-    return std::chrono::ceil<Millis>(crash->time);
-  if (witness.events.empty()) return std::nullopt;
-  return std::chrono::ceil<Millis>(history.events.at(static_cast<size_t>(std::ranges::max(witness.events))).time);
-}
-
-checkers::Value report_of(const Smallest& smallest, bool interrupted) {
-  return checkers::Map{{"lines_before", static_cast<int64_t>(smallest.lines_before)},
-                       {"lines_after", static_cast<int64_t>(smallest.lines_after)},
-                       {"runs", smallest.runs},
-                       {"nanoseconds", smallest.time.count()},
-                       {"unfinished", smallest.unfinished || interrupted},
-                       {"interrupted", interrupted},
-                       {"schedule", nemesis::to_text(smallest.schedule)}};
-}
-
-Smallest smallest_in(const checkers::Value& report) {
-  return {{.lines_before = static_cast<size_t>(report["lines_before"].integer()),
-           .lines_after = static_cast<size_t>(report["lines_after"].integer()),
-           .runs = static_cast<int>(report["runs"].integer()),
-           .time = std::chrono::nanoseconds(report["nanoseconds"].integer()),
-           .unfinished = report["unfinished"].boolean(),
-           .interrupted = report["interrupted"].boolean()},
-          nemesis::parse_schedule(report["schedule"].string()).value_or(nemesis::Schedule{})};
-}
-
-// The first run with this finding. Shrinking must not end at another bug with the same anomaly, so the run has only the
-// faults that this one needs.
-std::expected<NamedFinding, std::string> first_run_of(const FoundClass& found, const CampaignSettings& settings,
-                                                      const SearchStrategy& strategy) {
-  auto run = settings_of(found.first_seed, found.from, settings, strategy);
-  if (!run) return std::unexpected(run.error());
-  if (!found.needed_faults) return with_needed_faults(*run, found.failure, strategy.system());
-  return nemesis::parse_schedule(*found.needed_faults).transform([&](const nemesis::Schedule& needed) {
-    run->given_faults = needed.faults;
-    run->given_tour = needed.tour;
-    return NamedFinding{found.failure, *run};
-  });
-}
-
-// Runs in a child process, and shrinks one class of failure. Reports each smaller schedule, and may end with a text
-// that says what went wrong. Every schedule but the last is marked as interrupted, because it is what remains if this
-// process is killed.
-void shrink_and_report(const FoundClass& found, const CampaignSettings& settings, const SearchStrategy& strategy,
-                       const Report& report) {
-  const auto result = first_run_of(found, settings, strategy).and_then([&](const NamedFinding& needed) {
-    return shrink_run(needed.run, strategy, needed.failure, settings.shrink_time, found.folder,
-                      [&](const Smallest& so_far) { report(report_of(so_far, true)); });
-  });
-  if (result) return report(report_of(result->smallest, result->smallest.interrupted));
-  if (!Signals::interrupted()) report(result.error());
-}
-
-// Keeps a whole run of a finding that was not shrunk, also after ctrl-C. A program that does not repeat itself may need
-// a few tries to fail again.
-void keep_unshrunk(const FoundClass& found, const CampaignSettings& settings, const SearchStrategy& strategy) {
-  constexpr int kTries = 3;
-  const auto run = first_run_of(found, settings, strategy);
-  if (!run) return;
-  const auto& [failure, needed] = *run;
-  for (int i = 0; i < kTries; ++i) {
-    const Signals::LastWork last_work;
-    const auto played = play_and_keep(needed, strategy.system(), failure, found.folder);
-    if (played && std::ranges::count(played->failures, failure.symptom()) > 0) return;
-    std::error_code ignored;
-    std::filesystem::remove_all(found.folder, ignored);
-  }
-}
-
-// Shrinking runs in a child process, because a candidate schedule may crash the process that runs it.
-void shrink_class(FoundClass& found, const CampaignSettings& settings, const SearchStrategy& strategy, bool shrinks,
-                  const std::function<void()>& show_progress) {
-  Children children;
-  const auto work = [&](const Report& report) {
-    if (shrinks) shrink_and_report(found, settings, strategy, report);
-    if (std::error_code ignored; !found.folder.empty() && !std::filesystem::exists(found.folder, ignored))
-      keep_unshrunk(found, settings, strategy);
-    return 0;
-  };
-  children.start(work, {.interrupted_once = !Signals::interrupted()});
-  bool is_complete = false;
-  while (children.any_running()) {
-    for (const Children::Event& event : children.poll(kPollInterval)) {
-      if (event.report.is_map()) found.smallest = smallest_in(event.report);
-      if (event.report.is_string()) found.problem = event.report.string();
-      is_complete = event.ended && event.ended->signal == 0 && event.ended->exit_code == 0;
-      if (event.ended && event.ended->signal != 0)
-        found.problem = "the process that was shrinking it was killed by " + signal_name(event.ended->signal);
-    }
-    show_progress();
-  }
-  // The child may have been ended while it wrote the files of its last run.
-  if (found.smallest && !is_complete && !found.folder.empty()) {
-    if (auto kept = keep_schedule(found.smallest->schedule, found.folder); !kept) found.problem = kept.error();
-  }
-  if (std::error_code ignored; !std::filesystem::exists(found.folder, ignored)) found.folder.clear();
-}
-
 }  // namespace
 
-std::vector<nemesis::OperationEvent> lines_of_events(const std::vector<int64_t>& events,
-                                                     const checkers::History& history,
-                                                     const nemesis::Schedule& schedule) {
-  std::vector<nemesis::OperationEvent> lines;
-  std::map<int64_t, size_t> begun;  // for each process, the index of its latest operation in the schedule
-  size_t next = 0;
-  for (const checkers::Event& event : history.events) {
-    if (event.process == checkers::kNemesisProcess) continue;
-    if (event.type == checkers::EventType::kInvoke) {
-      begun.erase(event.process);
-      if (!checkers::is_of_main_phase(event)) continue;
-      begun[event.process] = next++;
-    }
-    const auto line = begun.find(event.process);
-    if (line == begun.end() || line->second >= schedule.operations.size()) continue;
-    if (std::find(events.begin(), events.end(), event.index) != events.end()) {
-      lines.push_back(schedule.operations[line->second]);
-    }
-  }
-  return lines;
+std::expected<RunSettings, std::string> settings_of_seed(uint64_t seed, const std::string& from,
+                                                         const CampaignSettings& settings,
+                                                         const SearchStrategy& strategy) {
+  return parse_origin(from).and_then(
+      [&](const SeedOrigin& origin) { return settings_of_seed(settings.frame, strategy, seed, origin); });
 }
 
 void add_found(std::vector<FoundClass>& all, const FoundClass& found) {
   const auto before = [](const FoundClass& a, const FoundClass& b) {
     return std::tie(a.first_seed, a.rank) < std::tie(b.first_seed, b.rank);
   };
-  const auto known = std::ranges::find_if(all, [&](const FoundClass& each) {
-    return covers(each.failure, found.failure) || covers(found.failure, each.failure);
-  });
+  const auto known = std::ranges::find_if(all, std::bind_front(have_same_name, found.failure), &FoundClass::failure);
   if (known == all.end()) {
     all.push_back(found);
   } else {
     FoundClass other = found;
-    // The name that says more wins, with the seed that shows it.
-    const bool is_same = to_text(found.failure) == to_text(known->failure);
-    if (is_same ? before(found, *known) : is_better_name(found.failure, known->failure)) {
+    if (before(found, *known)) {
       std::swap(*known, other);
       known->found_after = other.found_after;
     }
@@ -465,103 +330,6 @@ CampaignState run_campaign(const CampaignSettings& settings, const SearchStrateg
   state.stopped_at_first = settings.first_only && !state.found.empty();
   shrink_found(state, settings, strategy, progress);
   return state;
-}
-
-void shrink_found(CampaignState& state, const CampaignSettings& settings, const SearchStrategy& strategy,
-                  const CampaignProgress& progress) {
-  const bool wanted = settings.shrink_time.count() > 0 && !state.interrupted;
-  for (FoundClass& found : state.found) {
-    if (!found.problem.empty() || (!wanted && settings.directory.empty())) continue;
-    if (!settings.directory.empty()) found.folder = settings.directory / folder_name(state.found, found);
-    shrink_class(found, settings, strategy, wanted && state.difference.empty() && !Signals::interrupted(), [&] {
-      if (progress && wanted) progress(state, &found);
-    });
-  }
-  state.interrupted = state.interrupted || Signals::interrupted();
-}
-
-std::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, const SearchStrategy& strategy,
-                                                    const FailureClass& failure, Millis most_time,
-                                                    const std::filesystem::path& directory,
-                                                    const std::function<void(const Smallest&)>& progress) {
-  const System& system = strategy.system();
-  auto first = play(failing, system);
-  if (!first) return std::unexpected(first.error().message);
-  if (std::ranges::count(first->failures, failure.symptom()) == 0 && !first->said.empty()) {
-    const std::string difference =
-        first_difference(failing, system, first->said, after_real_time(std::chrono::hours(1)));
-    if (!difference.empty())
-      return std::unexpected("the program behaves differently when a run is repeated: " + difference);
-  }
-  if (first->failures.empty())
-    return std::unexpected(std::string("the run does not fail, so there is nothing to shrink"));
-  const auto fails = [&](const Played& played) { return std::ranges::count(played.failures, failure.symptom()) > 0; };
-  if (!fails(*first))
-    return std::unexpected(fmt::format("the run does not reproduce the failure {}", to_text(failure)));
-
-  const checkers::Witness witness = first_witness(failure, first->judgement);
-  const nemesis::Schedule original = executed_schedule(failing, first->history, first->faults);
-  ShrinkOptions options = strategy.shrink_options(failing);
-  options.most_time = most_time;
-  options.suspect = witness.key;
-  for (const nemesis::Outline& each : failing.episodes)
-    options.episodes.push_back(each.from + calm_start_of(failing).length);
-  options.failed_at = time_of_failure(witness, first->history);
-  options.is_outage = is_outage(failure);
-  options.actual_faults = at_their_actual_times(original.faults, first->history);
-  options.proof = lines_of_events(witness.events, first->history, original);
-  RunSettings settings = failing;
-  settings.time_limit = main_phase_length(failing);
-  settings.schedule = original;
-  settings.wants_tour = false;
-  // Reset the settings for generating operations, because the schedule now lists every operation. Keep the number of
-  // items per cart if each item is stored under its own key: a read needs that number to fetch all items.
-  settings.keys = 0;
-  settings.rate = options.usual.rate;
-  settings.nemesis_interval = options.usual.nemesis_interval;
-  settings.shape = {.items =
-                        settings.cluster.cart_layout == workloads::CartLayout::kSegregated ? settings.shape.items : 0};
-  settings.cluster.spares = spares_needed(settings);
-  const bool keeps_effects = !failure.title.empty() && has_effects_of(failure, failing, *first);
-  const StillFails still_fails = [&](const RunSettings& candidate) {
-    if (!validate(candidate, system)) return false;
-    const auto played = play(candidate, system, {.only = failure.checker});
-    return played && fails(*played) && (!keeps_effects || has_effects_of(failure, candidate, *played));
-  };
-  const std::string no_replay = "the failure did not recur when the run's schedule was replayed";
-  if (!options.runs_are_slow && !still_fails(settings)) return std::unexpected(no_replay);
-  const auto with_short_header = [&system](const Shrunk& shrunk) {
-    Smallest smallest{shrunk, *shrunk.settings.schedule};
-    smallest.schedule.header = header_of(telling_flags(shrunk.settings, system));
-    return smallest;
-  };
-  const auto keep = [&directory](const nemesis::Schedule& schedule) {
-    return directory.empty() ? std::expected<void, std::string>() : keep_schedule(schedule, directory);
-  };
-  auto kept = keep(original);
-  if (kept && !directory.empty()) kept = write_file(directory / "original.txt", nemesis::to_text(original));
-  if (!kept) return std::unexpected(kept.error());
-  const Shrunk shrunk = shrink(settings, still_fails, options, [&](const Shrunk& so_far) {
-    const Smallest smallest = with_short_header(so_far);
-    if (progress) progress(smallest);
-    (void)keep(smallest.schedule);  // a lasting error shows at the end
-  });
-
-  ShrinkResult result{with_short_header(shrunk), ""};
-  const Signals::LastWork last_work;  // an interrupted shrink also leaves a complete run
-  const auto small = play_and_keep(shrunk.settings, system, failure, directory, !shrunk.unfinished);
-  if (small && options.runs_are_slow && !fails(*small)) return std::unexpected(no_replay);
-  if (small) {
-    result.explanation = first_witness(failure, small->judgement).proof.str("\n");
-    if (!directory.empty()) kept = replace_file(directory / "schedule.txt", nemesis::to_text(result.smallest.schedule));
-  } else if (Signals::interrupted()) {
-    result.smallest.interrupted = result.smallest.unfinished = true;
-    kept = keep(result.smallest.schedule);
-  } else {
-    return std::unexpected(small.error());
-  }
-  if (!kept) return std::unexpected(kept.error());
-  return result;
 }
 
 }  // namespace harness

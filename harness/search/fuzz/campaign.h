@@ -18,6 +18,7 @@
 #include "harness/search/fuzz/known.h"
 #include "harness/search/fuzz/origin.h"
 #include "harness/search/fuzz/play.h"
+#include "harness/search/fuzz/run_effects.h"
 #include "harness/search/fuzz/seed_set.h"
 #include "harness/search/fuzz/strategy.h"
 #include "harness/search/fuzz/swarm.h"
@@ -41,8 +42,8 @@ struct FoundClass {
   std::filesystem::path folder;
   std::string crash = {};  // how a node of a user's program ended in `first_seed`, with the end of its log
   std::string from = {};   // the origin of `first_seed`, as for --from
-  // The faults that naming has left of that seed, as a schedule. A search.json does not keep them.
-  std::optional<std::string> needed_faults = {};
+  // The faults that naming has left of that seed. A search.json does not keep them.
+  std::optional<Experiment> needed_faults = {};
 };
 
 // Adds `found` to `all`. If `all` has that class already, the two are joined.
@@ -100,6 +101,11 @@ struct CampaignSettings {
   // shrinking. An error ends the search.
   std::function<std::expected<void, std::string>(const CampaignState&)> save;
 };
+
+// The run of a seed of this search. `from` is its origin, as for --from.
+std::expected<RunSettings, std::string> settings_of_seed(uint64_t seed, const std::string& from,
+                                                         const CampaignSettings& settings,
+                                                         const SearchStrategy& strategy);
 
 // Called several times a second. `shrinking` is the class that is being shrunk, or null during the search.
 using CampaignProgress = std::function<void(const CampaignState& state, const FoundClass* shrinking)>;

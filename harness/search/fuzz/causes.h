@@ -1,25 +1,29 @@
-// Tells apart the bugs of a database. It replays a failing run without some effects of its faults (run_effects.h), and
-// names each finding after its symptom and the effects that it needs (docs/guides/nightly.md).
+// Tells apart the bugs that one run of a database shows, so that a known one does not hide another
+// (docs/reference/searches.md).
 #pragma once
 
 #include <vector>
 
 #include "harness/search/fuzz/known.h"
-#include "harness/search/fuzz/play.h"
+#include "harness/search/fuzz/replays.h"
 
 namespace harness {
 
 struct NamedFinding {
   FailureClass failure;
-  RunSettings run;  // it shows the failure; unless the name was known, it has only the faults that this needs
+  RunSettings run;  // it shows the failure; unless the name was expected, it has only the faults that this needs
 };
 
-// One finding for each bug that `played`, the run of `settings`, shows. Crashes and assertions take no replay; they
-// stay in their order, and come first. A name in `known` takes none if the run has no other effect, else one if it has
-// a file or a crash point, and else two. A new name takes about one for each kind of effect. If
-// `one_is_enough`, it does not look for bugs that a new one hides.
-std::vector<NamedFinding> findings_of(const RunSettings& settings, const System& system, const Played& played,
-                                      const KnownFindings& known = {}, bool one_is_enough = false);
+// What naming knows of the failures of other seeds.
+struct EarlierFindings {
+  KnownFindings known;
+  std::vector<FailureClass> found = {};  // new findings of this search
+};
+
+// Names the failures of the original run of `replays`. Crashes and assertions take no replay; they stay in their order,
+// and come first. As long as all findings are known, it goes on with what is left of the run without their faults. If
+// that replay ends with an error, the failure stays unnamed.
+std::vector<NamedFinding> findings_of(Replays& replays, const EarlierFindings& earlier = {});
 
 // Whether the run has all effects that the name needs. This takes no replay, and does not show that they did any harm.
 bool has_effects_of(const FailureClass& name, const RunSettings& settings, const Played& played);

@@ -9,20 +9,17 @@
 
 #include "checkers/explain.h"
 #include "checkers/formats/syntax/text_input.h"
+#include "checkers/verdict.h"
 #include "harness/base/printable.h"
 #include "harness/base/read_file.h"
-#include "harness/search/fuzz/symptoms.h"
 
 namespace harness {
-namespace {
 
 bool fits_line(const std::string& line, const std::string& name) {
   std::string pattern;
-  for (const char c : line) pattern += c == '*' ? std::string("*") : std::string{'\\', c};
+  for (const char c : line) pattern += c == '*' && !pattern.ends_with('\\') ? std::string("*") : std::string{'\\', c};
   return ::fnmatch(pattern.c_str(), singly_spaced(name).c_str(), 0) == 0;
 }
-
-}  // namespace
 
 std::expected<std::vector<std::string>, std::string> read_known_names(const std::filesystem::path& file,
                                                                       bool (*is_subject)(const std::string&),
@@ -57,24 +54,19 @@ std::expected<KnownFindings, std::string> KnownFindings::read(const std::filesys
     return std::ranges::count(checkers::all_checkers(), word, &checkers::CheckerInfo::name) > 0;
   };
   const auto is_name = [](const std::string& line) {
-    return begins_with_symptom(line) || (line.starts_with('*') && parse_name(line));
+    return symptom_titled(singly_spaced(line.substr(0, line.find_first_of("(*")))) ||
+           (line.starts_with('*') && line.contains(kNeeds));
   };
   return read_known_names(file, is_checker, "set: lost addition", is_name)
       .transform([](std::vector<std::string> names) { return KnownFindings{std::move(names)}; });
 }
 
-std::vector<std::string> spellings_of(const FailureClass& failure) {
-  std::vector<std::string> names = {
-      to_text(failure), to_text(failure.symptom()),
-      failure.checker + ": " + failure.anomaly + (failure.signature.empty() ? "" : ": ") + failure.signature};
-  if (!failure.title.empty()) names.push_back(failure.title);
-  return names;
-}
-
+// A line may leave out the brackets, or name the checker and its anomaly.
 bool KnownFindings::matches(const std::string& line, const FailureClass& failure) {
-  const auto fits = std::bind_front(fits_line, line);
-  const std::optional<FailureClass> name = parse_name(line);
-  return std::ranges::any_of(spellings_of(failure), fits) || (name && covers(*name, failure));
+  const std::string names[] = {
+      to_text(failure), title_of(failure), to_text(failure.as_checked()),
+      failure.checker + ": " + failure.anomaly + (failure.signature.empty() ? "" : ": ") + failure.signature};
+  return !failure.is_unnamed() && std::ranges::any_of(names, std::bind_front(fits_line, line));
 }
 
 bool KnownFindings::lists(const std::string& name) const {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/search/fuzz/play.h"
+#include "harness/search/fuzz/failure.h"
 
 namespace harness {
 
@@ -18,15 +18,15 @@ std::expected<std::vector<std::string>, std::string> read_known_names(const std:
                                                                       std::string_view example,
                                                                       bool (*is_name)(const std::string&) = nullptr);
 
-// The texts that a line may fit: the name, and the name without what it needs.
-std::vector<std::string> spellings_of(const FailureClass& failure);
+// Whether a line of such a file fits a name. A * in the line stands for any text, unless it follows a backslash.
+bool fits_line(const std::string& line, const std::string& name);
 
 struct KnownFindings {
-  std::vector<std::string> lines;  // names as to_text() writes them, in which * stands for any text
+  std::vector<std::string> lines;  // names as to_text() writes them
 
   static std::expected<KnownFindings, std::string> read(const std::filesystem::path& file);
   static bool matches(const std::string& line, const FailureClass& failure);
-  bool has(const FailureClass& failure) const;
+  bool has(const FailureClass& failure) const;  // never for one that is unnamed
   bool lists(const std::string& name) const;
 };
 

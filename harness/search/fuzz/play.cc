@@ -6,7 +6,6 @@
 #include <fstream>
 
 #include "checkers/history_file.h"
-#include "harness/base/printable.h"
 #include "harness/base/signals.h"
 #include "harness/session/possible_faults.h"
 #include "harness/session/program_output.h"
@@ -69,32 +68,12 @@ std::vector<FailureClass> classes_of(const checkers::Judgement& judgement, bool 
   return all;
 }
 
-bool is_outage(const FailureClass& failure) {
-  return failure.checker == "availability" || failure.checker == "recovery" || failure.checker == "convergence";
-}
-
 std::vector<FailureClass> without_consequences(const Played& played) {
   std::vector<FailureClass> failures = played.failures;
   const bool has_crashed = std::ranges::count(failures, "crashes", &FailureClass::checker) > 0 &&
                            !std::ranges::all_of(played.history.exits, &checkers::NodeExit::expected);
   if (has_crashed) std::erase_if(failures, is_outage);
   return failures;
-}
-
-std::string to_text(const FailureClass& failure) {
-  return (failure.title.empty() ? failure.checker + ": " + checkers::title_of_anomaly(failure.anomaly)
-                                : failure.title) +
-         (failure.signature.empty() ? "" : ": " + on_one_line(failure.signature)) +
-         (failure.needs.empty() ? "" : std::string(kNeeds) + on_one_line(failure.needs) + ")");
-}
-
-std::string to_folder(const FailureClass& failure) {
-  std::string name = failure.checker + "-" + failure.anomaly;
-  for (char& c : name) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-    if (!plain) c = '-';
-  }
-  return name;
 }
 
 std::expected<Played, RunError> play(const RunSettings& settings, const System& system, const PlayOptions& options) {

@@ -2,7 +2,6 @@
 // thousands of times.
 #pragma once
 
-#include <compare>
 #include <cstdint>
 #include <expected>
 #include <filesystem>
@@ -17,6 +16,7 @@
 #include "harness/hosts/guard/file_guard.h"
 #include "harness/hosts/injector/file_effect.h"
 #include "harness/search/fuzz/combinations.h"
+#include "harness/search/fuzz/failure.h"
 #include "harness/session/run_error.h"
 #include "harness/settings/settings.h"
 #include "harness/simulation/maelstrom/said.h"
@@ -32,25 +32,9 @@ namespace servers {
 struct Inspector;
 }
 
-// A kind of failure: the checker that reported it, the anomaly, and for a crash or an assertion which one it was. Two
-// runs that fail in the same class are taken to show the same bug.
-struct FailureClass {
-  std::string checker;
-  std::string anomaly;
-  std::string signature = {};  // Witness::signature
-  std::string needs = {};      // the effects without which a replay passes (causes.h); empty if that was not tried
-  std::string title = {};      // with `needs`: its symptom, which replaces checker and anomaly in its name (symptoms.h)
-
-  FailureClass symptom() const { return {checker, anomaly, signature}; }
-  friend auto operator<=>(const FailureClass&, const FailureClass&) = default;
-};
 // Each class once; the one that best explains the bug is first. A checker that names no anomaly gives the class
 // "violation". `of_programs` is false for the built-in store.
 std::vector<FailureClass> classes_of(const checkers::Judgement& judgement, bool of_programs = true);
-bool is_outage(const FailureClass& failure);       // the store does not answer, or does not converge
-std::string to_text(const FailureClass& failure);  // "cart: lost addition", "data is lost (needs restart)"
-inline constexpr std::string_view kNeeds = " (needs ";
-std::string to_folder(const FailureClass& failure);  // "cart-lost-addition"
 
 struct Played {
   std::vector<FailureClass> failures;  // each class once; the class that best explains the bug is first

@@ -72,7 +72,8 @@ std::vector<FailureClass> named_failures(const RunSettings& settings, const Syst
                                          const KnownFindings& known) {
   if (!search_strategy(system)->learns()) return without_consequences(played);
   std::vector<FailureClass> failures;
-  for (const NamedFinding& finding : findings_of(settings, system, played, known)) failures.push_back(finding.failure);
+  Replays replays(settings, system, played);
+  for (const NamedFinding& finding : findings_of(replays, {known})) failures.push_back(finding.failure);
   return failures;
 }
 
@@ -85,7 +86,8 @@ Rechecked recheck(const OldFinding& old, const System& system, int tries, const 
       old.settings.schedule->faults, [](const auto& each) { return each.point && !each.point->file.empty(); });
   const auto is_old = [&old](const FailureClass& each) {
     return old.failures.empty() || std::ranges::any_of(old.failures, [&each](const FailureClass& then) {
-             return then == each.symptom() || (!each.title.empty() && is_same_symptom(symptom_of(then), each.title));
+             return then == each.as_checked() ||
+                    (each.symptom.value_or(Symptom::kOther) != Symptom::kOther && symptom_of(then) == each.symptom);
            });
   };
   Rechecked passed{kPasses}, open;
@@ -97,7 +99,7 @@ Rechecked recheck(const OldFinding& old, const System& system, int tries, const 
     std::erase_if(failures, [&](const FailureClass& each) { return known.has(each) && !is_old(each); });
     if (!failures.empty()) {
       const FailureClass& failure = *std::ranges::min_element(failures, {}, [&](const FailureClass& each) {
-        return std::pair(known.has(each), std::ranges::find(old.failures, each.symptom()));
+        return std::pair(known.has(each), std::ranges::find(old.failures, each.as_checked()));
       });
       if (known.has(failure)) return {kKnown, number + 1, to_text(failure)};
       (void)play_and_keep(settings, system, failure, directory);  // the outcome stands without its files

@@ -1,12 +1,12 @@
 #include "harness/search/fuzz/run_effects.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <functional>
 
 #include "harness/hosts/file_effects.h"
+#include "harness/session/possible_faults.h"
 #include "harness/settings/calm_start.h"
 
 namespace harness {
@@ -14,157 +14,207 @@ namespace {
 
 using LineAction = nemesis::FaultEvent::Action;
 
-constexpr std::string_view kNoFault = "no fault", kBetweenEffects = " and ";
-constexpr std::string_view kCrashPrefix = "kill after ", kUnsyncedPrefix = "unsynced ", kFailedPrefix = "failed ";
-
 constexpr Millis kClearlyLater{250};  // than a crash point: no sequence of file calls takes so long
 constexpr Millis kTornSyncTime{40};   // a disk that tears writes is also slow (simulation/linux/disk.cc)
-
-bool begins_an_outage(LineAction action) { return nemesis::kills(action) || action == LineAction::kPause; }
-bool ends_an_outage(LineAction action) { return action == LineAction::kRestart || action == LineAction::kResume; }
 
 void sort_by_time(std::vector<nemesis::FaultEvent>& faults) {
   std::ranges::stable_sort(faults, {}, &nemesis::FaultEvent::at);
 }
 
+// The same in every run: # stands for the number that ends a word, or else for a whole word with digits.
+std::string lasting_name_of(std::string_view file) {
+  constexpr std::string_view kDigits = "0123456789";
+  std::string name = file.empty() ? "a file without a name" : "";
+  while (!file.empty()) {
+    const std::string_view word = file.substr(0, std::max<size_t>(1, file.find_first_of("/.-_: ")));
+    const size_t number = word.find_first_of(kDigits);
+    if (number == word.npos || word.find_first_not_of(kDigits, number) == word.npos) name += word.substr(0, number);
+    if (number != word.npos) name += '#';
+    file.remove_prefix(word.size());
+  }
+  return name;
+}
+
 }  // namespace
 
-EffectKind kind_of_effect(const std::string& name) {
-  if (name.starts_with(kCrashPrefix)) return EffectKind::kCrashPoint;
-  if (name.starts_with(kUnsyncedPrefix)) return EffectKind::kUnsynced;
-  if (name.starts_with(kFailedPrefix)) return EffectKind::kFailedCall;
-  const bool of_restart =
-      name == kRestartEffect || name == kShutdownEffect || name == kPowerEffect || name == kTornEffect;
-  return of_restart ? EffectKind::kOfRestart : EffectKind::kOfLines;
-}
-
-std::string name_of_effect(const FileEffect& effect) {
-  const std::string file = effect.file.empty() ? "*" : nemesis::pattern_of_file(effect.file);
+Need need_of(const FileEffect& effect) {
+  const std::string file = lasting_name_of(effect.file);
   if (effect.kind == FileEffect::Kind::kEnded)
-    return fmt::format("{}{} {}{}", kCrashPrefix, to_string(effect.call), file,
-                       effect.is_starting ? " during recovery" : "");
-  return fmt::format("{}{} {}", effect.kind == FileEffect::Kind::kFailed ? kFailedPrefix : kUnsyncedPrefix,
-                     noun_of(effect.call), file);
+    return {Need::Kind::kCrashPoint,
+            fmt::format("{} {}{}", to_string(effect.call), file, effect.is_starting ? " during recovery" : "")};
+  return {effect.kind == FileEffect::Kind::kFailed ? Need::Kind::kFailedCall : Need::Kind::kUnsynced,
+          fmt::format("{} {}", noun_of(effect.call), file)};
 }
 
-std::string effect_of_line(const nemesis::FaultEvent& line) {
+std::optional<Need> need_of(const nemesis::FaultEvent& line) {
   using enum checkers::Effect;
-  if (!line.custom.empty()) return line.custom;
-  if (nemesis::only_ends_a_fault(line.action)) return "";
-  if (nemesis::kills(line.action)) return kRestartEffect;
-  if (nemesis::is_at_start(line.action)) return "crash during the first start";
-  if (nemesis::changes_members(line.action)) return "change of members";
-  if (line.action == LineAction::kResetConnections) return kDisconnectionEffect;
-  if (line.action == LineAction::kTearDisk) return kTornEffect;
-  if (line.action == LineAction::kFailDisk || line.action == LineAction::kFillDisk) return kDiskErrorEffect;
+  using Kind = Need::Kind;
+  if (line.action == LineAction::kBeginCustom) return Need{Kind::kCustom, line.custom};
+  if (line.action == LineAction::kEndCustom || nemesis::only_ends_a_fault(line.action)) return std::nullopt;
+  if (nemesis::kills(line.action)) return Need{Kind::kRestart};
+  if (nemesis::is_at_start(line.action)) return Need{Kind::kOther, "crash during the first start"};
+  if (nemesis::changes_members(line.action)) return Need{Kind::kOther, "change of members"};
+  if (line.action == LineAction::kResetConnections || line.action == LineAction::kHangDisk) return Need{Kind::kAway};
+  if (line.action == LineAction::kTearDisk) return Need{Kind::kTorn};
+  if (line.action == LineAction::kFailDisk || line.action == LineAction::kFillDisk) return Need{Kind::kDiskError};
   switch (nemesis::info(line.action).effect) {
     case kCut:
     case kClientsCut:
     case kRepliesLost:
-      return kDisconnectionEffect;
-    case kSlow:
-      return "delay";
     case kPaused:
-      return kStallEffect;
-    case kClockOff:
-      return "wrong clock";
+      return Need{Kind::kAway};
+    case kSlow:
     case kDiskBad:
-      return kSlowDiskEffect;
+      return Need{Kind::kDelay};
+    case kClockOff:
+      return Need{Kind::kOther, "wrong clock"};
     case kDiskLost:
-      return "lost disk";
+      return Need{Kind::kOther, "lost disk"};
     default:
-      return std::string(to_string(line.action));
+      return Need{Kind::kOther, std::string(to_string(line.action))};
   }
 }
 
-std::string to_needs(const EffectNames& names) {
-  return names.empty() ? std::string(kNoFault) : fmt::format("{}", fmt::join(names, kBetweenEffects));
+bool may_have_caused(const nemesis::FaultEvent& line, const checkers::Event& record, Millis at) {
+  const std::string& site = record.value["site"].string();
+  return to_string(line.action) == record.f && line.at <= at &&
+         (line.point ? site.starts_with(nemesis::CrashSite{*line.point}.name()) : site.empty());
 }
 
-EffectNames effects_named(const std::string& needs) {
-  EffectNames names;
-  for (size_t begin = 0, end = 0; needs != kNoFault && begin < needs.size(); begin = end + kBetweenEffects.size()) {
-    end = std::min(needs.find(kBetweenEffects, begin), needs.size());
-    names.insert(needs.substr(begin, end - begin));
+Millis time_in_schedule(checkers::Nanos time, const RunSettings& settings) {
+  return std::max(Millis(0), std::chrono::floor<Millis>(time) - calm_start_of(settings).fault_delay);
+}
+
+Experiment Experiment::of(const RunSettings& settings) {
+  return {schedule_of(settings).value_or(nemesis::Schedule()).faults, settings.time_limit, !tour_of(settings).empty()};
+}
+
+RunSettings Experiment::applied_to(RunSettings settings) const {
+  (settings.schedule ? settings.schedule->faults : settings.given_faults.emplace()) = faults;
+  settings.time_limit = length;
+  std::erase_if(settings.episodes, [this](const nemesis::Outline& each) { return each.from >= length; });
+  if (!has_tour) tour_of(settings).clear();
+  return settings;
+}
+
+// The lines that end these faults do no harm, except for the commands of a target file.
+Experiment Experiment::without_lines(const std::vector<nemesis::FaultEvent>& lines) const {
+  Experiment rest = *this;
+  for (const nemesis::FaultEvent& line : lines) {
+    auto place = std::ranges::find(rest.faults, line);
+    if (place == rest.faults.end()) continue;
+    place = rest.faults.erase(place);
+    const auto end = std::find_if(place, rest.faults.end(), [&line](const nemesis::FaultEvent& each) {
+      return each.action == LineAction::kEndCustom && each.custom == line.custom && each.nodes == line.nodes;
+    });
+    if (end != rest.faults.end()) rest.faults.erase(end);
   }
-  return names;
+  return rest;
+}
+
+Experiment Experiment::ending_at(Millis end) const {
+  Experiment shorter = *this;
+  shorter.length = end;
+  std::erase_if(shorter.faults, [end](const auto& line) { return line.at > end || (line.at == end && need_of(line)); });
+  return shorter;
+}
+
+Experiment Experiment::shifted(Millis by) const {
+  Experiment other = *this;
+  for (nemesis::FaultEvent& line : other.faults) {
+    if (line.at > Millis(0)) line.at = std::clamp(line.at + by, Millis(0), length);
+  }
+  return other;
+}
+
+checkers::Value to_value(const Experiment& experiment) {
+  return checkers::List{nemesis::to_text({"", experiment.faults, {}}), experiment.length.count(), experiment.has_tour};
+}
+
+Experiment experiment_in(const checkers::Value& value) {
+  const checkers::List& parts = value.list();
+  return {nemesis::parse_schedule(parts[0].string()).value_or(nemesis::Schedule()).faults, Millis(parts[1].integer()),
+          parts[2].boolean()};
 }
 
 RunEffects::RunEffects(Experiment experiment, const RunSettings& settings, const Played& played)
-    : experiment_(std::move(experiment)), end_(settings.time_limit), nodes_(played.history.test.nodes) {
-  const auto in_schedule = [delay = calm_start_of(settings).fault_delay](checkers::Nanos time) {
-    return std::max(Millis(0), std::chrono::floor<Millis>(time) - delay);
-  };
+    : experiment_(std::move(experiment)) {
+  using enum Need::Kind;
   for (const checkers::NodeExit& exit : played.history.exits) {
-    if (exit.expected || std::ranges::count(nodes_, exit.node) == 0) continue;
-    exits_.push_back(
-        nemesis::event_of(std::min(in_schedule(exit.time) + Millis(1), end_), LineAction::kKill, {exit.node}));
-    add(kRestartEffect);
+    if (exit.expected || !std::ranges::contains(played.history.test.nodes, exit.node)) continue;
+    const Millis at = std::min(time_in_schedule(exit.time, settings) + Millis(1), experiment_.length);
+    exits_.push_back(nemesis::event_of(at, LineAction::kKill, {exit.node}));
+    add({kRestart});
   }
   for (const checkers::Event& record : played.history.events) {
-    if (record.process != checkers::kNemesisProcess || !record.fields["done"].boolean()) continue;
     for (const FileEffect& effect : file_effects_in(record)) {
       if (effect.kind == FileEffect::Kind::kEnded) {
-        add_crash(record, in_schedule(record.time), effect);
+        add_crash(record, time_in_schedule(record.time, settings), effect);
         continue;
       }
-      if (effect.kind != FileEffect::Kind::kFailed) add(kPowerEffect);
-      add(name_of_effect(effect));
+      if (effect.kind != FileEffect::Kind::kFailed) add({kPowerLoss});
+      add(need_of(effect));
     }
-    const nemesis::Action* action = nemesis::find_action(record.f);
-    if (action == nullptr || !(begins_an_outage(action->id) || ends_an_outage(action->id))) continue;
-    outages_.push_back(nemesis::event_of(in_schedule(record.time), action->id, {}));
-    for (const checkers::Value& node : record.value["nodes"].list()) outages_.back().nodes.push_back(node.string());
   }
   for (const nemesis::FaultEvent& line : experiment_.faults) {
-    const std::string name = effect_of_line(line);
-    if (name == kRestartEffect && played.history.exits.empty()) continue;
-    if (!name.empty() && (name != kTornEffect || has(kPowerEffect))) add(name);
-    if (line.action == LineAction::kTerminate) add(kShutdownEffect);
+    const std::optional<Need> effect = need_of(line);
+    if (!effect || (effect->kind == kRestart && played.history.exits.empty())) continue;
+    if (effect->kind != kTorn || has({kPowerLoss})) add(*effect);
+    if (line.action == LineAction::kTerminate) add({kShutdown});
   }
 }
 
-void RunEffects::add(const std::string& name) {
-  std::erase(names_, name);
-  names_.push_back(name);
+void RunEffects::add(const Need& effect) {
+  std::erase(effects_, effect);
+  effects_.push_back(effect);
 }
 
 // Most crashes come after an answer, or after a write that the node was done with. These have no crash point.
 void RunEffects::add_crash(const checkers::Event& record, Millis at, const FileEffect& end) {
-  const std::string& site = record.value["site"].string();
   for (size_t i = experiment_.faults.size(); i-- > 0;) {
     const nemesis::FaultEvent& line = experiment_.faults[i];
-    if (!nemesis::kills(line.action) || to_string(line.action) != record.f || line.at > at) continue;
-    if (line.point ? !site.starts_with(nemesis::CrashSite{*line.point}.name()) : !site.empty()) continue;
+    if (!nemesis::kills(line.action) || !may_have_caused(line, record, at)) continue;
     const bool is_exact = line.point || !end.next.empty();
     if (line.point ? line.point->call == nemesis::CrashPoint::Call::kAnswer
                    : !is_exact && end.call == FileEffect::Call::kWrite)
       return;
-    crashes_.push_back({i, at, name_of_effect(end), is_exact});
+    crashes_.push_back({i, at, need_of(end), is_exact});
     return add(crashes_.back().point);
   }
 }
 
-std::vector<std::string> RunEffects::of_kind(EffectKind kind) const {
-  std::vector<std::string> some = names_;
-  std::erase_if(some, [kind](const std::string& name) { return kind_of_effect(name) != kind; });
+std::vector<Need> RunEffects::of_kind(Need::Kind kind) const {
+  std::vector<Need> some = effects_;
+  std::erase_if(some, [kind](const Need& each) { return each.kind != kind; });
   return some;
 }
 
-bool RunEffects::has(const std::string& name) const { return std::ranges::count(names_, name) > 0; }
+bool RunEffects::has(const Need& need) const { return std::ranges::contains(effects_, need); }
 
-bool RunEffects::has_all(const EffectNames& names) const {
-  return std::ranges::all_of(names, std::bind_front(&RunEffects::has, this));
+bool RunEffects::has_all(const Needs& needs) const {
+  return std::ranges::all_of(needs, std::bind_front(&RunEffects::has, this));
 }
 
-bool RunEffects::still_has(const std::string& name) const {
-  if (kind_of_effect(name) != EffectKind::kCrashPoint) return has(name);
-  return std::ranges::any_of(crashes_, [&name](const Crash& each) { return each.point == name && each.is_exact; });
+bool RunEffects::still_has(const Need& need) const {
+  if (need.kind != Need::Kind::kCrashPoint) return has(need);
+  return std::ranges::any_of(crashes_, [&need](const Crash& each) { return each.point == need && each.is_exact; });
+}
+
+Needs RunEffects::beyond(const Needs& needs) const {
+  using enum Need::Kind;
+  Needs others(effects_.begin(), effects_.end());
+  for (const Need& need : needs) {
+    others.erase(need);
+    if (need.kind >= kShutdown) others.erase({kRestart});
+    if (need.kind == kUnsynced) others.erase({kPowerLoss});
+    if (need.kind == kFailedCall) others.erase({kDiskError});
+  }
+  return others;
 }
 
 void RunEffects::move(const Crash& crash, Moved moved, std::vector<nemesis::FaultEvent>& faults) const {
   nemesis::FaultEvent& line = faults[crash.line];
-  line.at = std::min(crash.at + kClearlyLater, end_);
+  line.at = std::min(crash.at + kClearlyLater, experiment_.length);
   line.point.reset();
   if (moved == Moved::kAfterAnswer) line.point = {.is_after = true, .call = nemesis::CrashPoint::Call::kAnswer};
   // An earlier restart would find nothing to do, or cancel the crash.
@@ -173,60 +223,39 @@ void RunEffects::move(const Crash& crash, Moved moved, std::vector<nemesis::Faul
     if (restart.action != LineAction::kRestart || restart.at <= crash.at ||
         std::ranges::find_first_of(restart.nodes, line.nodes) == restart.nodes.end())
       continue;
-    restart.at = std::max(restart.at, std::min(line.at + kClearlyLater, end_));
+    restart.at = std::max(restart.at, std::min(line.at + kClearlyLater, experiment_.length));
     return;
   }
 }
 
-Experiment RunEffects::without(const EffectNames& names, Moved moved) const {
+Experiment RunEffects::without(const Needs& needs, Moved moved) const {
+  using Kind = Need::Kind;
   Experiment rest = experiment_;
   for (const Crash& crash : crashes_) {
-    if (names.contains(crash.point)) move(crash, moved, rest.faults);
+    if (needs.contains(crash.point)) move(crash, moved, rest.faults);
   }
-  const bool keeps_power = names.contains(kPowerEffect), stops_tearing = keeps_power || names.contains(kTornEffect);
+  const bool keeps_power = needs.contains({Kind::kPowerLoss}),
+             stops_tearing = keeps_power || needs.contains({Kind::kTorn});
   for (nemesis::FaultEvent& line : rest.faults) {
     using enum nemesis::FaultEvent::Action;
     if (line.action == kTearDisk && stops_tearing)
       std::tie(line.action, line.delay) = std::pair(kSlowDisk, kTornSyncTime);
     if (line.action == kKill && stops_tearing) line.action = kCutPower;  // on such a disk it was one
-    if (line.action == kTerminate && names.contains(kShutdownEffect)) line.action = kKill;
+    if (line.action == kTerminate && needs.contains({Kind::kShutdown})) line.action = kKill;
     if (line.action == kCutPower && keeps_power) line.action = kKill;
     if (line.action == kCutPowerAtStart && keeps_power) line.action = kKillAtStart;
   }
-  bool repairs_disk = names.contains(kDiskErrorEffect);
-  for (const std::string& name : names) {
-    const EffectKind kind = kind_of_effect(name);
-    repairs_disk = repairs_disk || kind == EffectKind::kFailedCall;
-    if (kind == EffectKind::kUnsynced ? !keeps_power
-                                      : kind == EffectKind::kFailedCall && !names.contains(kDiskErrorEffect))
-      rest.spared.insert(name);
+  const bool keeps_disk = needs.contains({Kind::kDiskError});
+  for (const Need& need : needs) {
+    if (need.kind == Kind::kUnsynced ? !keeps_power : need.kind == Kind::kFailedCall && !keeps_disk)
+      rest.spared.insert(need);
   }
-  if (repairs_disk) rest.faults.insert(rest.faults.end(), exits_.begin(), exits_.end());
-  std::erase_if(rest.faults,
-                [&names](const nemesis::FaultEvent& line) { return names.contains(effect_of_line(line)); });
+  if (keeps_disk || std::ranges::contains(needs, Kind::kFailedCall, &Need::kind))
+    rest.faults.insert(rest.faults.end(), exits_.begin(), exits_.end());
   sort_by_time(rest.faults);
-  return rest;
-}
-
-Experiment RunEffects::with_disconnections() const {
-  Experiment other = without({kRestartEffect, kStallEffect});
-  for (const nemesis::FaultEvent& outage : outages_) {
-    const bool begins = begins_an_outage(outage.action);
-    nemesis::FaultEvent links = nemesis::event_of(outage.at, begins ? LineAction::kPartition : LineAction::kHeal, {});
-    for (const std::string& from : begins ? nodes_ : std::vector<std::string>()) {
-      links.shape = "some";
-      for (const std::string& to : nodes_) {
-        if (from != to && std::ranges::count(outage.nodes, from) + std::ranges::count(outage.nodes, to) > 0)
-          links.cuts.push_back({from, to});
-      }
-    }
-    links.at = std::min(links.at, end_);
-    other.faults.push_back(links);
-    other.faults.push_back(
-        nemesis::event_of(links.at, begins ? LineAction::kCutClients : LineAction::kAdmitClients, outage.nodes));
-  }
-  sort_by_time(other.faults);
-  return other;
+  std::vector<nemesis::FaultEvent> unwanted = rest.faults;
+  std::erase_if(unwanted, [&needs](const auto& line) { return !need_of(line) || !needs.contains(*need_of(line)); });
+  return rest.without_lines(unwanted);
 }
 
 }  // namespace harness

@@ -1,8 +1,6 @@
-// What the faults of a database's run did, in the words that the names of findings use, and how to replay the run
-// without some of these effects (docs/guides/nightly.md).
+// What the faults of a database's run did, and how to replay the run with fewer or weaker ones.
 #pragma once
 
-#include <set>
 #include <string>
 #include <vector>
 
@@ -11,34 +9,25 @@
 
 namespace harness {
 
-using EffectNames = std::set<std::string>;
+Need need_of(const FileEffect& effect);
+std::optional<Need> need_of(const nemesis::FaultEvent& line);  // nothing if it only ends a fault
 
-inline constexpr char kRestartEffect[] = "restart", kShutdownEffect[] = "shutdown", kPowerEffect[] = "power loss",
-                      kTornEffect[] = "torn writes", kDiskErrorEffect[] = "disk error", kSlowDiskEffect[] = "slow disk",
-                      kStallEffect[] = "stall", kDisconnectionEffect[] = "disconnection";
-
-enum class EffectKind {
-  kOfLines,     // that of some lines of the schedule, such as "stall"; it goes with them
-  kOfRestart,   // a restart, or how it came about: a shutdown, a power loss, torn writes
-  kCrashPoint,  // "kill after rename new": the node's last change to its files
-  kUnsynced,    // "unsynced write to log"
-  kFailedCall,  // "failed sync of log"
-};
-EffectKind kind_of_effect(const std::string& name);
-// Whether the effect has a file or a crash point, and so points to one place in the store's code.
-inline bool names_a_place(const std::string& name) { return kind_of_effect(name) > EffectKind::kOfRestart; }
-
-std::string name_of_effect(const FileEffect& effect);
-std::string effect_of_line(const nemesis::FaultEvent& line);  // empty if it only ends a fault
-std::string to_needs(const EffectNames& names);               // "disconnection and restart", or "no fault"
-EffectNames effects_named(const std::string& needs);          // the reverse
-
-// The faults of a replay, and the effects on files that they are kept from having.
+// What a replay changes in the settings of a run.
 struct Experiment {
   std::vector<nemesis::FaultEvent> faults;
-  EffectNames spared = {};
+  Millis length{0};  // its time limit
+  bool has_tour = false;
+  Needs spared = {};  // the effects on files that the faults are kept from having
+
+  static Experiment of(const RunSettings& settings);
+  RunSettings applied_to(RunSettings settings) const;  // except for `spared`
+  Experiment without_lines(const std::vector<nemesis::FaultEvent>& lines) const;
+  Experiment ending_at(Millis end) const;
+  Experiment shifted(Millis by) const;
   friend bool operator==(const Experiment&, const Experiment&) = default;
 };
+checkers::Value to_value(const Experiment& experiment);  // without `spared`
+Experiment experiment_in(const checkers::Value& value);
 
 class RunEffects {
  public:
@@ -46,38 +35,39 @@ class RunEffects {
   RunEffects(Experiment experiment, const RunSettings& settings, const Played& played);
 
   const Experiment& experiment() const { return experiment_; }
-  const std::vector<std::string>& names() const { return names_; }  // in the order of their last occurrences
-  std::vector<std::string> of_kind(EffectKind kind) const;
-  bool has(const std::string& name) const;
-  bool has_all(const EffectNames& names) const;
+  const std::vector<Need>& all() const { return effects_; }  // in the order of their last occurrences
+  std::vector<Need> of_kind(Need::Kind kind) const;
+  bool has(const Need& need) const;
+  bool has_all(const Needs& needs) const;
   // The same, for a replay that was to remove it. A node that has been idle since its last change is at no crash point.
-  bool still_has(const std::string& name) const;
+  bool still_has(const Need& need) const;
+  Needs beyond(const Needs& needs) const;  // the effects that are neither among `needs` nor implied by them
 
   // Where a crash goes that must miss its crash point. Both are clearly later.
   enum class Moved { kAfterAnswer, kToFixedTime };
   // What else these effects imply stays: a power cut becomes a kill, and so does an exit on a failing disk.
-  Experiment without(const EffectNames& names, Moved moved = Moved::kAfterAnswer) const;
-  // Nodes that were down or paused are cut off from everybody instead.
-  Experiment with_disconnections() const;
+  Experiment without(const Needs& needs, Moved moved = Moved::kAfterAnswer) const;
 
  private:
   struct Crash {
     size_t line = 0;
     Millis at{0};
-    std::string point;
+    Need point;
     bool is_exact = false;  // the node was stopped at a call, or during one
   };
 
-  void add(const std::string& name);
+  void add(const Need& effect);
   void add_crash(const checkers::Event& record, Millis at, const FileEffect& end);
   void move(const Crash& crash, Moved moved, std::vector<nemesis::FaultEvent>& faults) const;
 
   Experiment experiment_;
-  Millis end_;  // of the schedule
-  std::vector<std::string> nodes_, names_;
+  std::vector<Need> effects_;
   std::vector<Crash> crashes_;
-  std::vector<nemesis::FaultEvent> exits_;    // a kill for each exit that the harness had not asked for
-  std::vector<nemesis::FaultEvent> outages_;  // the kills, pauses and their ends, as they took place
+  std::vector<nemesis::FaultEvent> exits_;  // a kill for each exit that the harness had not asked for
 };
+
+// Whether `line` may have caused this record of a fault, which came at `at` in the time of the schedule.
+bool may_have_caused(const nemesis::FaultEvent& line, const checkers::Event& record, Millis at);
+Millis time_in_schedule(checkers::Nanos time, const RunSettings& settings);
 
 }  // namespace harness

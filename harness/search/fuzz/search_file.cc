@@ -70,12 +70,24 @@ SearchTask task_in(const SearchJson& json) {
   return task;
 }
 
+FailureClass failure_field(const SearchJson& json) {
+  checkers::Value value =
+      checkers::Map{{"checker", text_field(json, "checker")}, {"anomaly", text_field(json, "anomaly")}};
+  for (const char* name : {"signature", "needs", "symptom"}) {
+    if (json.contains(name)) value.set(name, text_field(json, name));
+  }
+  if (json.contains("faults")) {
+    checkers::List faults;
+    for (const SearchJson& each : field_of(json, "faults", &SearchJson::is_array, "a list"))
+      faults.push_back(checkers::Map{{"kind", text_field(each, "kind")}, {"subject", text_field(each, "subject")}});
+    value.set("faults", std::move(faults));
+  }
+  return failure_in(value);
+}
+
 FoundClass class_in(const SearchJson& json) {
   FoundClass found;
-  found.failure = {text_field(json, "checker"), text_field(json, "anomaly")};
-  if (json.contains("signature")) found.failure.signature = text_field(json, "signature");
-  if (json.contains("needs")) found.failure.needs = text_field(json, "needs");
-  if (json.contains("symptom")) found.failure.title = text_field(json, "symptom");
+  found.failure = failure_field(json);
   if (json.contains("from")) found.from = text_field(json, "from");
   found.seeds = seeds_field(json, "seeds");
   if (found.seeds.empty()) throw BadField("\"seeds\" of a failure must not be empty");
@@ -127,15 +139,9 @@ CampaignState state_in(const SearchJson& json) {
 SearchJson classes_to_json(const std::vector<FoundClass>& classes) {
   SearchJson list = SearchJson::array();
   for (const FoundClass& each : classes) {
-    list.push_back({{"checker", each.failure.checker},
-                    {"anomaly", each.failure.anomaly},
-                    {"signature", each.failure.signature},
-                    {"needs", each.failure.needs},
-                    {"symptom", each.failure.title},
-                    {"from", each.from},
-                    {"seeds", to_text(each.seeds)},
-                    {"rank", each.rank},
-                    {"problem", each.problem}});
+    list.push_back(SearchJson::parse(checkers::to_json(to_value(each.failure))));
+    list.back().update(
+        {{"from", each.from}, {"seeds", to_text(each.seeds)}, {"rank", each.rank}, {"problem", each.problem}});
   }
   return list;
 }

@@ -7,12 +7,10 @@
 #include "harness/base/printable.h"
 #include "harness/base/signals.h"
 #include "harness/search/fuzz/calibration.h"
-#include "harness/search/fuzz/causes.h"
 #include "harness/search/fuzz/episodes.h"
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/search/fuzz/strategy.h"
 #include "harness/search/fuzz/symptoms.h"
-#include "harness/session/possible_faults.h"
 
 namespace harness {
 
@@ -63,8 +61,7 @@ std::vector<FailureClass> trusted_names(const Played& played, const RunSettings&
   std::vector<FailureClass> names;
   for (const FailureClass& failure : leading_failures(with_symptoms(played))) {
     const auto name = std::ranges::find_if(trusted, [&](const FailureClass& each) {
-      return !each.title.empty() && is_same_symptom(each.title, failure.title) &&
-             has_effects_of(each, settings, played);
+      return have_same_symptom(each, failure) && (!each.symptom || has_effects_of(each, settings, played));
     });
     if (name == trusted.end()) return {};
     names.push_back(*name);
@@ -85,14 +82,13 @@ constexpr std::pair<const char*, std::vector<std::string> SeedReport::*> kListsO
     {"injected", &SeedReport::injected},
     {"reached", &SeedReport::reached},
     {"crashes", &SeedReport::crashes},
-    {"needed_faults", &SeedReport::needed_faults},
     {"removal", &SeedReport::protected_from_removal},
     {"change", &SeedReport::protected_from_change}};
 
 }  // namespace
 
 SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed, const SeedOrigin& origin,
-                    bool is_first, const EarlierFindings& earlier, std::set<FailureClass>& seen,
+                    bool is_first, const EarlierFindings& earlier, bool may_replay, std::set<FailureClass>& seen,
                     const std::function<void(const SeedReport&)>& so_far) {
   using enum SeedReport::Stage;
   const System& system = strategy.system();
@@ -136,33 +132,42 @@ SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uin
   if (!origin.empty()) std::erase_if(report.evidence, [](const auto& each) { return each.second.tested == 0; });
   if (report.failures.empty() || !strategy.learns()) return report;
   report.moments.clear();  // a replay of its beginning might only fail again
-  if (std::vector<FailureClass> names = trusted_names(*played, settings, earlier.trusted); !names.empty()) {
+  if (auto names = trusted_names(*played, settings, earlier.found); !may_replay && !names.empty()) {
     report.failures = std::move(names);
     report.crashes.clear();
     return report;
   }
+  std::map<FailureClass, std::string> crashes;
+  for (size_t i = 0; i < report.failures.size(); ++i) crashes[report.failures[i]] = report.crashes[i];
+  const auto set_failures = [&](std::vector<FailureClass> failures) {
+    report.failures = std::move(failures);
+    report.crashes.clear();
+    for (const FailureClass& each : report.failures) report.crashes.push_back(crashes[each]);
+  };
   report.stage = kNaming;
+  set_failures(leading_failures(with_symptoms(*played)));
   so_far(report);
   take_processor_times();
-  report.failures.clear();
-  for (const NamedFinding& finding : findings_of(settings, system, *played, earlier.named, earlier.one_is_enough)) {
-    report.failures.push_back(finding.failure);
-    report.needed_faults.push_back(nemesis::to_text(schedule_of(finding.run).value_or(nemesis::Schedule())));
+  Replays replays(settings, system, *played);
+  std::vector<FailureClass> named;
+  for (const NamedFinding& finding : findings_of(replays, earlier)) {
+    named.push_back(finding.failure);
+    report.needed_faults.push_back(Experiment::of(finding.run));
   }
+  set_failures(std::move(named));
+  report.replayed_time = replays.virtual_time();
   for (const auto& [account, time] : take_processor_times()) report.processor_times["replays"].used += time.used;
-  report.crashes.resize(report.failures.size());
   report.stage = Signals::interrupted() ? kInterrupted : kDone;
   return report;
 }
 
 checkers::Value to_value(const SeedReport& report) {
-  checkers::List failures, evidence, times, moments;
+  checkers::List failures, needed, evidence, times, moments;
   for (const RunMoment& moment : report.moments) moments.push_back(to_value(moment));
   for (const auto& [account, time] : report.processor_times)
     times.push_back(checkers::List{account, time.used.count(), time.starts});
-  for (const auto& [checker, anomaly, signature, needs, title] : report.failures)
-    failures.push_back(checkers::Map{
-        {"checker", checker}, {"anomaly", anomaly}, {"signature", signature}, {"needs", needs}, {"title", title}});
+  for (const FailureClass& failure : report.failures) failures.push_back(to_value(failure));
+  for (const Experiment& each : report.needed_faults) needed.push_back(to_value(each));
   for (const auto& [guarantee, each] : report.evidence) {
     evidence.push_back(checkers::Map{{"workload", guarantee.workload},
                                      {"checker", guarantee.checker},
@@ -176,6 +181,8 @@ checkers::Value to_value(const SeedReport& report) {
                     {"failures", std::move(failures)},     {"nanoseconds", report.virtual_time.count()},
                     {"times", std::move(times)},           {"evidence", std::move(evidence)}};
   value.set("moments", std::move(moments));
+  value.set("needed_faults", std::move(needed));
+  value.set("replayed_nanoseconds", report.replayed_time.count());
   value.set("coverage", checkers::Map(report.coverage.begin(), report.coverage.end()));
   for (const auto& [name, text] : kTextsOfSeed) value.set(name, without_tabs(report.*text));
   for (const auto& [name, list] : kListsOfSeed)
@@ -185,10 +192,9 @@ checkers::Value to_value(const SeedReport& report) {
 
 SeedReport seed_report_in(const checkers::Value& value) {
   SeedReport report{std::stoull(value["seed"].string()), static_cast<SeedReport::Stage>(value["stage"].integer())};
-  for (const checkers::Value& each : value["failures"].list()) {
-    report.failures.push_back({each["checker"].string(), each["anomaly"].string(), each["signature"].string(),
-                               each["needs"].string(), each["title"].string()});
-  }
+  for (const checkers::Value& each : value["failures"].list()) report.failures.push_back(failure_in(each));
+  for (const checkers::Value& each : value["needed_faults"].list()) report.needed_faults.push_back(experiment_in(each));
+  report.replayed_time = std::chrono::nanoseconds(value["replayed_nanoseconds"].integer());
   for (const checkers::Value& each : value["moments"].list()) report.moments.push_back(moment_in(each));
   report.virtual_time = std::chrono::nanoseconds(value["nanoseconds"].integer());
   for (const checkers::Value& each : value["times"].list()) {

@@ -9,9 +9,9 @@
 
 #include "checkers/value.h"
 #include "harness/base/processor_time.h"
+#include "harness/search/fuzz/causes.h"
 #include "harness/search/fuzz/coverage.h"
 #include "harness/search/fuzz/evidence.h"
-#include "harness/search/fuzz/known.h"
 #include "harness/search/fuzz/moments.h"
 #include "harness/search/fuzz/origin.h"
 #include "harness/search/fuzz/play.h"
@@ -22,7 +22,7 @@ namespace harness {
 struct SeedReport {
   enum class Stage {
     kBegun,
-    kNaming,  // like kDone, but replays will now find out which faults its failures need
+    kNaming,  // like kDone, but its failures are unnamed until replays have found the faults that they need
     kDone,
     kFailed,       // the harness failed
     kRefused,      // the nodes cannot be simulated
@@ -37,10 +37,11 @@ struct SeedReport {
   std::chrono::nanoseconds virtual_time{0};
   ProcessorTimes processor_times = {};
   SearchEvidence evidence = {};
-  std::string why_unknown = {};                 // empty unless the run gave too little evidence to check some guarantee
-  std::string difference = {};                  // how a second run of the seed differed from the first
-  std::vector<std::string> crashes = {};        // for each of `failures`: how a user's program ended, or ""
-  std::vector<std::string> needed_faults = {};  // for each of them, if replays have named it: the lines that it needs
+  std::string why_unknown = {};                // empty unless the run gave too little evidence to check some guarantee
+  std::string difference = {};                 // how a second run of the seed differed from the first
+  std::vector<std::string> crashes = {};       // for each of `failures`: how a user's program ended, or ""
+  std::vector<Experiment> needed_faults = {};  // for each of them, if replays have named it
+  std::chrono::nanoseconds replayed_time{0};   // the virtual time of those replays
   SearchCoverage coverage = {};
   std::vector<RunMoment> moments = {};                                               // from which other seeds can go on
   std::vector<std::string> not_tested = {};                                          // what the checkers left out
@@ -49,19 +50,11 @@ struct SeedReport {
   std::vector<std::string> protected_from_removal = {}, protected_from_change = {};  // session/protection.h
 };
 
-// What a worker knows of the failures of other seeds.
-struct EarlierFindings {
-  KnownFindings named;  // it takes a replay or two to tell that a failure is one of these
-  // A failure gets one of these names without any replay, if its run has all that the name needs.
-  std::vector<FailureClass> trusted;
-  bool one_is_enough = false;  // the search reports only its first finding
-};
-
 // Generates and runs one seed. A user's program runs twice if it `is_first`, to warn early about a nondeterministic
 // program, and if it adds a class to the failures `seen`, because shrinking needs a repeatable failure. `so_far` gets a
-// report of the stage kNaming. Naming tries the names in `known` first.
+// report of the stage kNaming. Unless it `may_replay`, a failure that looks like an earlier new finding counts as that.
 SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed, const SeedOrigin& origin,
-                    bool is_first, const EarlierFindings& earlier, std::set<FailureClass>& seen,
+                    bool is_first, const EarlierFindings& earlier, bool may_replay, std::set<FailureClass>& seen,
                     const std::function<void(const SeedReport&)>& so_far);
 
 checkers::Value to_value(const SeedReport& report);

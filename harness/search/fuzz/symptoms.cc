@@ -3,57 +3,41 @@
 #include <algorithm>
 #include <bit>
 #include <cstdlib>
+#include <functional>
 #include <set>
-#include <string_view>
 
-#include "harness/search/fuzz/run_effects.h"
+#include "harness/search/fuzz/known.h"
 
 namespace harness {
 namespace {
 
-// Each of these may follow from those before it.
-enum SymptomRank : size_t { kLost, kRepeated, kReturned, kBadValue, kBadSum, kNotIsolated, kStale, kDiffering, kApart };
-constexpr std::string_view kSymptomTitles[] = {"data is lost",
-                                               "an update counts too often",
-                                               "removed data returns",
-                                               "a value is wrong",
-                                               "a sum is wrong",
-                                               "transactions are not isolated",
-                                               "a read is stale or out of order",
-                                               "replicas differ",
-                                               "no recovery"};
-
-SymptomRank rank_of_symptom(const std::string& title) {
-  return static_cast<SymptomRank>(
-      std::min<size_t>(kApart, static_cast<size_t>(std::ranges::find(kSymptomTitles, title) - kSymptomTitles)));
-}
-
-SymptomRank rank_of_anomaly(checkers::Anomaly anomaly) {
+Symptom symptom_of_anomaly(checkers::Anomaly anomaly) {
   using enum checkers::Family;
-  if (anomaly == checkers::Anomaly::kLostRemoval || anomaly == checkers::Anomaly::kLostDeletion) return kReturned;
+  if (anomaly == checkers::Anomaly::kLostRemoval || anomaly == checkers::Anomaly::kLostDeletion)
+    return Symptom::kReturned;
   switch (checkers::family_of(anomaly)) {
     case kLoss:
-      return kLost;
+      return Symptom::kLost;
     case kFailedWrite:
     case kRepetition:
     case kDuplicate:
-      return kRepeated;
+      return Symptom::kRepeated;
     case kRevival:
-      return kReturned;
+      return Symptom::kReturned;
     case kWrongValue:
-      return kBadValue;
+      return Symptom::kBadValue;
     case kWrongSum:
-      return kBadSum;
+      return Symptom::kBadSum;
     case kIsolation:
-      return kNotIsolated;
+      return Symptom::kNotIsolated;
     case kStaleness:
     case kOrder:
     case kSession:
-      return kStale;
+      return Symptom::kStale;
     case kDivergence:
-      return kDiffering;
+      return Symptom::kDiffering;
     default:
-      return kApart;
+      return Symptom::kOther;
   }
 }
 
@@ -84,75 +68,39 @@ bool is_only_a_wrong_sum(const FailureClass& failure, const Played& played) {
 
 }  // namespace
 
-std::string symptom_of(const FailureClass& failure) {
-  if (!failure.signature.empty() || failure.checker == "crashes") return "";
+std::optional<Symptom> symptom_of(const FailureClass& failure) {
+  if (!failure.signature.empty() || failure.checker == "crashes") return std::nullopt;
   const checkers::Anomaly anomaly = checkers::anomaly_named(failure.anomaly);
-  if (failure.checker == "recovery" && anomaly != checkers::Anomaly::kToleranceIsLost)
-    return std::string(kSymptomTitles[kApart]);
-  const SymptomRank rank = rank_of_anomaly(anomaly);
-  return rank == kApart ? to_text(failure.symptom()) : std::string(kSymptomTitles[rank]);
-}
-
-bool begins_with_symptom(const std::string& name) {
-  return std::ranges::any_of(kSymptomTitles, [&name](std::string_view title) { return name.starts_with(title); });
+  if (failure.checker == "recovery" && anomaly != checkers::Anomaly::kToleranceIsLost) return Symptom::kNoRecovery;
+  return symptom_of_anomaly(anomaly);
 }
 
 std::vector<FailureClass> with_symptoms(const Played& played) {
   std::vector<FailureClass> all = without_consequences(played);
   for (FailureClass& each : all) {
-    each.title = symptom_of(each);
-    if (rank_of_symptom(each.title) <= kRepeated && is_only_a_wrong_sum(each, played))
-      each.title = kSymptomTitles[kBadSum];
+    each.symptom = symptom_of(each);
+    if (each.symptom && each.symptom <= Symptom::kRepeated && is_only_a_wrong_sum(each, played))
+      each.symptom = Symptom::kBadSum;
   }
   return all;
 }
 
 std::vector<FailureClass> leading_failures(const std::vector<FailureClass>& all) {
+  Symptom leading = Symptom::kOther;
+  for (const FailureClass& each : all) leading = std::min(leading, each.symptom.value_or(leading));
   std::vector<FailureClass> kept;
-  SymptomRank leading = kApart;
-  for (const FailureClass& each : all) leading = std::min(leading, rank_of_symptom(each.title));
   for (const FailureClass& each : all) {
-    const SymptomRank rank = rank_of_symptom(each.title);
-    const bool is_new = each.title.empty() || std::ranges::count(kept, each.title, &FailureClass::title) == 0;
-    if (is_new && (rank == leading || rank == kApart)) kept.push_back(each);
+    const bool follows = each.symptom > leading && each.symptom <= Symptom::kDiffering;
+    if (!follows && std::ranges::none_of(kept, std::bind_front(have_same_symptom, each))) kept.push_back(each);
   }
   return kept;
 }
 
-bool is_same_symptom(const std::string& one, const std::string& other) {
-  const auto [first, last] = std::minmax({rank_of_symptom(one), rank_of_symptom(other)});
-  return one == other || (first <= kRepeated && last == kBadSum);
-}
-
-std::optional<FailureClass> parse_name(const std::string& name) {
-  const size_t at = name.find(kNeeds);
-  if (at == std::string::npos || !name.ends_with(')')) return std::nullopt;
-  const size_t begin = at + kNeeds.size();
-  return FailureClass{"", "", "", name.substr(begin, name.size() - 1 - begin), name.substr(0, at)};
-}
-
 bool has_name(const FailureClass& failure, const std::string& name) {
-  const std::optional<FailureClass> parsed = parse_name(name);
-  return name == to_text(failure) ||
-         (parsed && (parsed->title == to_text(failure) || parsed->title == symptom_of(failure)));
-}
-
-bool covers(const FailureClass& known, const FailureClass& other) {
-  if (known.title.empty() || other.title.empty()) return to_text(known) == to_text(other);
-  const bool is_same = is_same_symptom(known.title, other.title);
-  const EffectNames needed = effects_named(known.needs);
-  if (std::ranges::none_of(needed, names_a_place)) return is_same && known.needs == other.needs;
-  const SymptomRank cause = rank_of_symptom(known.title), rank = rank_of_symptom(other.title);
-  // One missing sync may lose data in one run and, if the file is torn, repeat data in another.
-  const bool lacks_sync = std::ranges::any_of(
-      needed, [](const std::string& each) { return kind_of_effect(each) == EffectKind::kUnsynced; });
-  const bool follows = cause <= kRepeated && (rank > kRepeated || lacks_sync) && rank != kApart;
-  return (is_same || follows) && std::ranges::includes(effects_named(other.needs), needed);
-}
-
-bool is_better_name(const FailureClass& one, const FailureClass& other) {
-  return std::pair(one.needs.size(), rank_of_symptom(one.title)) <
-         std::pair(other.needs.size(), rank_of_symptom(other.title));
+  FailureClass with_symptom = failure;
+  with_symptom.symptom = symptom_of(failure);
+  const std::string title = failure.signature.empty() ? name.substr(0, name.find(" (")) : name;
+  return fits_line(title, title_of(failure)) || title == title_of(with_symptom);
 }
 
 }  // namespace harness

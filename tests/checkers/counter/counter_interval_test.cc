@@ -28,6 +28,21 @@ TEST(CounterFromElsewhere, AReadShowsWhatWasAcknowledgedBeforeIt) {
             "increment counted twice");
 }
 
+TEST(CounterFromElsewhere, ASumThatALaterReadCorrectsIsStale) {
+  // After +2 and another update, two reads follow each other.
+  const auto outcome = [](int64_t amount, int64_t first, int64_t second) {
+    Scenario s = elsewhere();
+    s.invoke(0, "add", "k", 2).ok(0).invoke(0, "add", "k", amount).ok(0);
+    return anomaly(s.read(1, "k", first).read(1, "k", second).history);
+  };
+  EXPECT_EQ(outcome(3, 2, 5), "stale read");
+  EXPECT_EQ(outcome(3, 0, 5), "stale read");
+  EXPECT_EQ(outcome(-7, 2, -5), "stale read");
+  EXPECT_EQ(outcome(3, 2, 2), "lost increment");
+  EXPECT_EQ(outcome(3, 5, 2), "lost increment") << "an earlier read corrects nothing";
+  EXPECT_EQ(outcome(3, 8, 5), "increment counted twice") << "the counter never had this value";
+}
+
 TEST(CounterOfARun, AReadBelowEveryPossibleSumCountsAsTooLow) {
   const Result result =
       counter(Scenario("counter").invoke(0, "add", "k", -3).ok(0).invoke(1, "read", "k").ok(1, -6).history);

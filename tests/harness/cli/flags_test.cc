@@ -117,7 +117,8 @@ const std::map<std::string, std::string> kValues = {
     {"scene", "siblings"},
 };
 // These need files or other stores, and have tests of their own.
-const Names kNotTried = {"help", "schedule", "hosts", "ssh-config", "ssh-lease", "custom", "conflicts"};
+const Names kNotTried = {"help",   "schedule",  "hosts", "ssh-config", "ssh-lease",
+                         "custom", "conflicts", "tour",  "no-tour"};
 
 // The settings that follow from a flag by definition, such as a default of two clients per node.
 const std::map<std::string, Names> kFollowing = {

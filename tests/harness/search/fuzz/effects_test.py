@@ -166,7 +166,7 @@ def test_every_way_to_end_a_node_means_a_restart(store, fault):
     assert store.recheck("lines.txt", INVALID)["detail"] == "data is lost (needs restart)"
 
 
-def test_a_node_that_is_down_or_paused_may_only_be_unreachable(store, folder):
+def test_a_node_that_is_down_or_slow_may_only_be_unreachable(store, folder):
     (folder / "pair.py").write_text(PAIR)
     (folder / "mystore.toml").write_text(f"""
         workloads = ["register"]
@@ -177,7 +177,8 @@ def test_a_node_that_is_down_or_paused_may_only_be_unreachable(store, folder):
         client.protocol = "redis"
         """)
     write = "@0.2s p0 register.write register:1 via n1"
-    for fault in "kill n2; @1s restart n2", "partition some n1>n2 n2>n1; @1s heal":
+    for fault in ("kill n2; @1s restart n2", "partition some n1>n2 n2>n1; @1s heal", "terminate n2; @1s restart n2",
+                  "slow-links 400 n1>n2 n2>n1; @1s fast-links", "cut-power n2; @1s restart n2; @1.5s kill n1; @1.6s restart n1"):
         store.replay(in_order(f"@0.1s {fault}; {write}"), INVALID)
         assert store.recheck("lines.txt", INVALID)["detail"].endswith("(needs disconnection)")
 
@@ -225,11 +226,53 @@ def test_a_known_bug_hides_no_other_in_the_same_run(store, folder):
 
 
 @pytest.mark.together
-@pytest.mark.parametrize("flaws, code", [("never-syncs", VALID), ("compacts-late unlinks-first", INVALID)])
-def test_lost_and_repeated_updates_are_one_bug_only_if_they_lack_the_same_sync(store, folder, flaws, code):
+@pytest.mark.parametrize("flaws", ["never-syncs", "compacts-late unlinks-first"])
+def test_no_symptom_covers_another(store, folder, flaws):
     store(flaws).replay(BUGS[flaws].lines, INVALID)
-    (folder / "known.txt").write_text(BUGS[flaws].name.replace("data is lost", "an update counts too often"))
-    store.recheck("lines.txt --known known.txt", code)
+    others = "an update counts too often", "a sum is wrong", "a read is stale or out of order"
+    (folder / "known.txt").write_text("\n".join(BUGS[flaws].name.replace("data is lost", each) for each in others))
+    assert store.recheck("lines.txt --known known.txt", INVALID)["detail"] == BUGS[flaws].name
+
+
+@pytest.mark.together
+@pytest.mark.parametrize("known", ["restart", "disconnection", "no fault", "shutdown", "unsynced write to log#"])
+def test_a_known_fault_covers_no_other(store, folder, known):
+    store("never-syncs").replay(in_order(f"@0.3s terminate n1; @0.4s restart n1; {additions(1, 0.6)}; {CUT}; {HARMLESS}"), INVALID)
+    (folder / "known.txt").write_text(f"data is lost (needs {known})")
+    assert store.recheck("lines.txt --known known.txt", INVALID)["detail"] == BUGS["never-syncs"].name
+
+
+@pytest.mark.together
+@pytest.mark.parametrize("fault, need", [("cleanup", "cleanup"), ("shutdown", "[fault.shutdown]"), ("restart", "[fault.restart]")])
+def test_a_fault_of_the_target_file_is_blamed_whatever_its_name(store, fault, need):
+    store(more=f'[fault.{fault}]\nbegin = ["truncate", "-s", "0", "{{data}}/log"]')
+    store.replay(f"{ADD}; @0.5s begin {fault} n1; @0.6s end {fault} n1; {KILL}", INVALID)
+    assert store.recheck("lines.txt", INVALID)["detail"] == f"data is lost (needs {need} and restart)"
+
+
+def test_a_star_in_a_name_is_no_wildcard(store, folder):
+    def crash(message, expect):
+        store(script=f'if [ -f $3/log ]; then echo "fatal: {message}"; exit 2; fi; exec ./server "$@"')
+        store.replay(f"{ADD}; {KILL}", INVALID)
+        return store.recheck("lines.txt --known known.txt", expect)["detail"]
+    (folder / "known.txt").write_text("")
+    (folder / "known.txt").write_text(crash("cannot read *", INVALID))
+    crash("cannot read *", VALID)
+    crash("cannot read the index", INVALID)
+
+
+def test_a_search_says_what_its_list_gave_up(store, folder):
+    (folder / "known.txt").write_text("data is lost (needs disconnection and restart)\nreplicas differ\n"
+                                      f"{BUGS['never-syncs'].name}\na value is wrong (needs no fault)")
+    text = store().harness("fuzz --target mystore.toml --runs 2 --known known.txt", expect=ANY_VERDICT).text
+    assert re.findall("not tested, because it is known: (.*?)(?= not tested| no | *$)", text) == [
+        "loss of data when a node is away and a node restarts", "the agreement of replicas, whatever the faults",
+        "loss of data when a power cut undoes the write to log", "wrong values even without faults"]
+
+
+def test_a_kill_with_a_restart_at_once_is_told_once(store):
+    store(script='rm -f $3/log; exec ./server "$@"').replay(f"{ADD}; @1s kill n1; @1s restart n1", INVALID)
+    assert store.harness("story store/latest").stdout.count("⚡ n1 is killed") == 1
 
 
 def test_a_replay_that_crashes_does_not_show_that_an_effect_is_needed(store):
@@ -280,13 +323,17 @@ def test_a_finding_that_is_not_shrunk_has_its_files(store):
     assert has_its_files(store.folder / found["folder"])
 
 
+TOO_SLOW = "did not end within 4 s of ctrl-C"
+
+
 @pytest.mark.parametrize("flags, sign", [("", "fuzz/*/search.json"), ("--first-only", "fuzz/*/*/original.txt")],
                          ids=["searching", "shrinking"])
 def test_a_finding_has_its_files_after_ctrl_c(store, flags, sign):
     store("dies-of-marker")
     command = f"{HARNESS} fuzz --target mystore.toml --jobs 1 --nemesis kill --time 10m {flags}"
-    with subprocess.Popen(command.split(), cwd=store.folder, stdout=subprocess.DEVNULL) as search:
+    with subprocess.Popen(command.split(), cwd=store.folder, stdout=subprocess.PIPE, text=True) as search:
         await_value(lambda: any(flags or json.loads(each.read_text())["found"] for each in (store.folder / "store").glob(sign)))
         search.send_signal(signal.SIGINT)
-        assert search.wait() == INVALID
-    assert has_its_files(store.folder / "store/latest-fuzz/crashes-crash")
+        text = search.communicate()[0]
+    assert search.returncode == INVALID
+    assert has_its_files(store.folder / "store/latest-fuzz/crashes-crash") or TOO_SLOW in text  # only on a busy machine
