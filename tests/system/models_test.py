@@ -57,6 +57,19 @@ class Case(InFolder):
                 self.expect(code, "harness", "check", corpus / file, "--model", model, "--checker", "linearizable")
 
 
+class TestStory(Case):
+    def test_it_marks_the_read_that_its_first_sentence_blames(self) -> None:
+        model = self.model('def step(state, op): return [state + op["input"]] if op["f"] == "order" else [state] * (op["output"] == state)')
+        events = [(0, "invoke", "order", 4), (0, "ok", "order", 4),
+                  (1, "invoke", "read", None), (2, "invoke", "read", None), (1, "ok", "read", 8), (2, "ok", "read", 8)]
+        (self.folder / "history.jsonl").write_text(
+            "".join(json.dumps(dict(zip(("process", "type", "f", "value"), each))) + "\n" for each in events))
+        results = subprocess.run(["harness", "check", "history.jsonl", model, "--json"], cwd=self.folder, capture_output=True)
+        (self.folder / "results.json").write_bytes(results.stdout)
+        story = self.expect(VALID, "harness", "story", ".")
+        assert re.findall(r"✗ process (\d)", story) == re.findall(r"^Process (\d)'s", story) == ["1"]
+
+
 @pytest.mark.together
 class TestKeyValue(Case):
     def test_each_answer_is_judged(self) -> None:

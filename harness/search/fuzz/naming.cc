@@ -47,8 +47,13 @@ bool Naming::confirms(const Needs& needs) {
   using enum Need::Kind;
   if (!run_->effects.has_all(needs) || (needs.empty() && needs_tour_)) return false;
   const auto is_needed = [this](const Need& need) { return !fails(run_->effects.without({need})); };
-  if (std::ranges::any_of(needs, &Need::is_place)) return std::ranges::all_of(needs, is_needed);
-  if (const Needs others = run_->effects.beyond(needs); !others.empty() && !fails_without(others)) return false;
+  Needs others = run_->effects.beyond(needs);
+  if (std::ranges::any_of(needs, &Need::is_place)) {
+    std::erase_if(others,
+                  [](const Need& need) { return need.is_place() || need.kind <= kAway; });  // not in such a name
+    return std::ranges::all_of(needs, is_needed) && (others.empty() || fails_without(others));
+  }
+  if (!others.empty() && !fails_without(others)) return false;
   if (needs == Needs{{kRestart}}) disconnect_instead(kRestart);
   return run_->effects.has_all(needs) && has(kAway) == needs.contains({kAway}) &&
          (needs.size() < 2 || std::ranges::all_of(needs, is_needed));

@@ -250,6 +250,14 @@ def test_a_fault_of_the_target_file_is_blamed_whatever_its_name(store, fault, ne
     assert store.recheck("lines.txt", INVALID)["detail"] == f"data is lost (needs {need} and restart)"
 
 
+def test_a_known_file_does_not_cover_a_bug_that_needs_a_further_fault(store, folder):
+    store("never-syncs", more='[fault.arm]\nbegin = ["sh", "-c", "touch {data}/armed; sync {data}"]',
+          script='[ -e $3/armed ] && exec ./server "$@"; exec ./server $1 $2 $3')
+    store.replay(f"@0s begin arm n1; @0.1s end arm n1; @0.3s kill n1; @0.4s restart n1; {additions(1, 0.7)}; {CUT}", INVALID)
+    (folder / "known.txt").write_text(BUGS["never-syncs"].name)
+    assert store.recheck("lines.txt --known known.txt", INVALID)["detail"] == "data is lost (needs arm and unsynced write to log)"
+
+
 def test_a_star_in_a_name_is_no_wildcard(store, folder):
     def crash(message, expect):
         store(script=f'if [ -f $3/log ]; then echo "fatal: {message}"; exit 2; fi; exec ./server "$@"')
