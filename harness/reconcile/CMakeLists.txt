@@ -10,6 +10,7 @@ add_library(harness_reconcile STATIC
   base/limits.cc
   base/names.cc
   base/reconciler.cc
+  base/settings.cc
   base/text.cc
   models/counter_model.cc
   models/document_model.cc
@@ -22,15 +23,19 @@ add_library(harness_reconcile STATIC
   models/set_models.cc
   models/tree_model.cc
   models/tree_places.cc
+  replay/ancestry.cc
+  replay/changes.cc
   replay/edits.cc
   replay/ending.cc
   replay/exchanges.cc
   replay/laws.cc
+  replay/orders.cc
   replay/replay.cc
   replay/replicas.cc
   replay/series.cc
   replay/states.cc
   replay/story.cc
+  replay/three_way.cc
   replay/updates.cc
   search/advice.cc
   search/causes.cc

@@ -10,6 +10,8 @@
 #include <functional>
 #include <string>
 #include <type_traits>
+#include <utility>
+#include <vector>
 
 #include "harness/reconcile/copyable.h"
 #include "harness/reconcile/values.h"
@@ -37,7 +39,7 @@ constexpr auto default_copy() {
 }
 
 // An update is the request of the protocol, without its kind and state: {"op":"add","item":"milk","actor":"r1",…}.
-// An exception, a crash or a hang in any of the functions is a finding.
+// An update may throw Refused. Any other exception, a crash or a hang in any of the functions is a finding.
 template <typename Type, typename Delta = Type>
 struct Adapter {
   static_assert(
@@ -67,6 +69,12 @@ struct Adapter {
   // independent copies, states are rebuilt by repeating their updates, which must then depend on no random number,
   // clock or global variable.
   std::function<Type(const Type&)> copy = default_copy<Type>();
+  // Named rules that every state must keep.
+  std::vector<std::pair<std::string, std::function<bool(const Type&)>>> invariants = {};
+  std::function<Json(Type&, const Json& update)> update_with_result = {};                    // in place of `update`
+  std::function<void(Type&, const Type& other, const Type& ancestor)> merge_three_way = {};  // in place of `merge`
+  // Gives each new value the setting of its history: one of the "settings" in the description.
+  std::function<void(Type&, const Json& setting)> configure = {};
 };
 
 // Returns what is missing from an adapter with these functions, or "".
@@ -78,11 +86,12 @@ class Adapted : public Values {
  public:
   explicit Adapted(Adapter<Type, Delta> a)
       : Values({!!a.update, !!a.merge, !!a.read, !!a.create, !!a.update_with_delta, !!a.apply, !!a.operations,
-                !!a.collect, !!a.copy}),
+                !!a.collect, !!a.copy, !!a.update_with_result, !!a.merge_three_way, !!a.configure}),
         adapter_(std::move(a)) {}
 
   Json describe() override {
-    Json description = {{"kinds", Json::array({adapter_.kind})}, {"merge", static_cast<bool>(adapter_.merge)}};
+    Json description = {{"kinds", Json::array({adapter_.kind})}, {"merge", functions().merges()}};
+    if (adapter_.merge_three_way) description["three_way"] = true;
     if (adapter_.apply) description["deltas"] = "causal";
     if (adapter_.collect) description["collect"] = true;
     if (adapter_.description.is_object()) description.update(adapter_.description);
@@ -113,18 +122,27 @@ class Adapted : public Values {
     return Object(new Box<Type>{adapter_.create(actor)});
   }
   Object copy(const void* value) const override { return Object(new Box<Type>{adapter_.copy(in(value))}); }
-  Object update(void* value, const Json& fields) const override {
+  void configure(void* value, const Json& setting) const override { adapter_.configure(in(value), setting); }
+  Object update(void* value, const Json& fields, Json& result) const override {
     if (adapter_.update_with_delta) return Object(new Box<Delta>{adapter_.update_with_delta(in(value), fields)});
-    adapter_.update(in(value), fields);
+    if (adapter_.update_with_result) result = adapter_.update_with_result(in(value), fields);
+    if (adapter_.update) adapter_.update(in(value), fields);
     return nullptr;
   }
-  void merge(void* value, const void* other) const override { adapter_.merge(in(value), in(other)); }
+  void merge(void* value, const void* other, const void* ancestor) const override {
+    if (ancestor != nullptr) return adapter_.merge_three_way(in(value), in(other), in(ancestor));
+    adapter_.merge(in(value), in(other));
+  }
   void apply(void* value, const void* delta) const override { adapter_.apply(in(value), in<Delta>(delta)); }
   void collect(void* value, const Json& stable) const override { adapter_.collect(in(value), stable); }
   Json read(const void* value) const override {
     Json fields;
     fields["value"] = adapter_.read(in(value));
     if (adapter_.context) fields["context"] = adapter_.context(in(value));
+    for (const auto& [name, holds] : adapter_.invariants) {
+      Json& held = fields["invariants"][name];
+      held = held != false && holds(in(value));  // two may have one name
+    }
     return fields;
   }
   Json operations(const void* value) const override { return adapter_.operations(in(value)); }

@@ -35,11 +35,17 @@ struct Task {
 };
 
 std::expected<Task, std::string> replay_task(Reconciler& reconciler, const Options& options) {
-  const auto history = load_history(options.replay);
+  auto history = load_history(options.replay);
   if (!history) return std::unexpected("the history to replay: " + history.error());
   const auto own = select_searches(reconciler, {});
   if (!own) return std::unexpected(own.error());
-  const Rules &saved = history->rules, &rules = own->searches.at(0);
+  Rules &saved = history->rules, rules = own->searches.at(0);
+  if (!saved.setting.is_null() && rules.settings.empty())
+    return std::unexpected<std::string>("the history to replay has a setting, but the adapter has none");
+  // A history stays a regression test when the type asks for more checks, or changes its settings.
+  saved.features.sequential = rules.features.sequential;
+  if (!saved.setting.is_null()) rules.features.undo_depth = saved.features.undo_depth;
+  if (saved.setting.is_null() && !rules.settings.empty()) saved.take(rules.settings[0]);
   if (saved.kind != rules.kind || saved.features != rules.features || saved.merges != rules.merges ||
       (saved.deltas != Deltas::kNone && rules.deltas == Deltas::kNone) || saved.state_limit > 0) {
     return std::unexpected(fmt::format("the history to replay is for a {} with another description", saved.kind));

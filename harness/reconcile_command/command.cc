@@ -270,7 +270,8 @@ class ReconcileCommand {
     if (flags_.pure && history->rules.features.live) return std::unexpected<std::string>(kPureAndLive);
     // For safety, the reconciler command in the saved history is never run. The user must give it on the command line.
     if (flags_.reconciler.empty() &&
-        (!history->reconciler.empty() || history->rules.features != reconcile::Features())) {
+        (!history->reconciler.empty() || history->rules.features != reconcile::Features() ||
+         !history->rules.setting.is_null())) {
       return std::unexpected(
           "the program must be given on the command line; this failure was found with --reconciler " +
           shell_quoted(history->reconciler));

@@ -6,7 +6,7 @@
  * @property {(doc: any) => unknown} read
  * @property {(doc: any, request: any) => unknown} update
  * @property {(doc: any) => unknown[]} [operations]
- * @property {(doc: any) => void} [prepare] is called for each new replica
+ * @property {(doc: any, setting: any) => void} [prepare] is called for each new replica
  */
 
 /**
@@ -46,7 +46,7 @@ function serve(library) {
     if (op === "create" || op === "load") {
       if (replica) library.free(replica);
       replicas[request.replica] = library.open(request.actor, state && bytes(state));
-      kind.prepare?.(replicas[request.replica]);
+      kind.prepare?.(replicas[request.replica], request.setting);
     } else if (op === "merge") library.merge(replica, bytes(state));
     else if (op === "apply") library.apply(replica, bytes(request.delta));
     else if (op === "sync") library.sync(replica, replicas[request.from]);

@@ -76,7 +76,9 @@ const kinds = {
   document: {
     read: (doc) => plain(doc.getMap("root")),
     update: editDocument,
-    prepare: (doc) => undoes && undoManagers.set(doc, new UndoManager(doc, { mergeInterval: 0, maxUndoSteps: 1000 })),
+    prepare(doc, setting) {
+      if (undoes) undoManagers.set(doc, new UndoManager(doc, { mergeInterval: 0, maxUndoSteps: setting.undo_depth }));
+    },
   },
   "laws:rich-text": {
     read: (doc) => richUnits(doc.getText("text").toDelta()),
@@ -86,7 +88,12 @@ const kinds = {
 };
 
 serve({
-  description: { deltas: "causal", text_unit: "utf-16", intact_runs: "both", undo: undoes, redo: undoes },
+  description: {
+    deltas: "causal",
+    text_unit: "utf-16",
+    intact_runs: "both",
+    ...(undoes && { undo: true, redo: true, settings: [1, 3, 1000].map((depth) => ({ undo_depth: depth })) }),
+  },
   kinds,
   open(actor, state) {
     const doc = new LoroDoc();

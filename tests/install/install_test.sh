@@ -146,30 +146,37 @@ ACMakeProjectFetchesTheCheckers() {
   judges "$project"
 }
 
-# tests_a_wrong_set PROJECT CMAKE_ARGUMENT…: builds the test of docs/guides/reconcile.md, for a set whose merge forgets
-# removals unless the variable RIGHT is set.
-tests_a_wrong_set() {
+# tests_a_wrong_cart PROJECT CMAKE_ARGUMENT…: builds the test of docs/guides/reconcile.md, for both of its carts.
+tests_a_wrong_cart() {
   local project=$1
-  code '// set_test.cc' guides/reconcile.md >"$project/set_test.cc"
-  sed 's/removed_.insert(other/if (getenv("RIGHT")) &/' "$tree/docs/examples/reconcile/set.h" >"$project/set.h"
+  code '// cart_test.cc' guides/reconcile.md >"$scratch/first.cc"
+  {
+    cat "$scratch/first.cc"
+    echo 'namespace logged {'
+    sed '/^#include/d; s/Tested = Cart/Tested = LoggedCart/; s/^TEST(Cart/TEST(LoggedCart/' "$scratch/first.cc"
+    echo '}'
+  } >"$project/cart_test.cc"
+  cp "$tree/docs/examples/reconcile/cart.h" "$project"
   { cmake -G Ninja -S "$project" -B "$project/build" "${@:2}" && cmake --build "$project/build"; } >"$scratch/out" 2>&1 ||
     fail "$(tail -n 40 "$scratch/out")"
   export RC_PARAMS='seed=1 max_success=5'
-  RIGHT=1 "$project/build/set_test" >"$scratch/out" || fail "the correct set is rejected: $(<"$scratch/out")"
-  ! "$project/build/set_test" >"$scratch/out" || fail "the wrong set passes"
-  grep -qF 'must show {}, but it shows {milk}' "$scratch/out" || fail "$(<"$scratch/out")"
+  "$project/build/cart_test" --gtest_filter='LoggedCart.*' >"$scratch/out" ||
+    fail "the correct cart is rejected: $(<"$scratch/out")"
+  grep -qF 'PASSED  ] 1 test' "$scratch/out" || fail "$(<"$scratch/out")"
+  ! "$project/build/cart_test" --gtest_filter='Cart.*' >"$scratch/out" || fail "the wrong cart passes"
+  grep -qF 'finding: laws: lost update' "$scratch/out" || fail "$(<"$scratch/out")"
 }
 
 ACMakeProjectFindsTheReconciler() {
   code '# CMakeLists.txt' guides/reconcile.md >"$scratch/CMakeLists.txt"
-  tests_a_wrong_set "$scratch" -D CMAKE_PREFIX_PATH="$installed"
+  tests_a_wrong_cart "$scratch" -D CMAKE_PREFIX_PATH="$installed"
 }
 
 ACMakeProjectFetchesTheReconciler() {
   local project=$build/tests/install/fetching-reconciler
   fetching "$project"
   code '# CMakeLists.txt' guides/reconcile.md | sed 's/^find_package(dynamocs.*/include(guarded.cmake)/' >"$project/CMakeLists.txt"
-  tests_a_wrong_set "$project"
+  tests_a_wrong_cart "$project"
 }
 
 ManualPagesAreWellFormed() {

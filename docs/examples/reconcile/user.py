@@ -9,7 +9,7 @@ EMPTY: dict[str, Any] = {"name": [0, ""], "best": 0}  # "name" is [number of the
 def answer(request: dict[str, Any]) -> dict[str, Any]:
     state = request.get("state") or request.get("a") or EMPTY
     if request["op"] == "describe":
-        return {"kinds": ["laws"]}
+        return {"kinds": ["laws"], "sequential": True}
     if request["op"] == "operations":
         return {"operations": [["rename", "ann"], ["rename", "bob"], ["score", 10], ["score", 20]]}
     if request["op"] == "update":

@@ -19,6 +19,8 @@ void each_feature(MaybeConstFeatures& features, const Visit& visit) {
   visit("undo", features.undo, flag);
   visit("redo", features.redo, flag);
   visit("collect", features.collect, flag);
+  visit("sequential", features.sequential, flag);
+  visit("three_way", features.three_way, flag);
   visit("text_unit", features.text_unit, Json{nullptr, "code-points", "utf-16", "utf-8"});
   visit("intact_runs", features.intact_runs, Json{"none", "forward", "both"});
   visit("empty_containers", features.empty_vanish, Json{"stay", "vanish"});

@@ -18,6 +18,8 @@ struct Features {
   bool undo = false;          // a replica of a document can undo its own edits
   bool redo = false;
   bool collect = false;                        // the program collects garbage when it is told which updates are stable
+  bool sequential = false;                     // a merge must show the value that all orders of its updates give
+  bool three_way = false;                      // a merge gets the common ancestor of its two states
   TextUnit text_unit = TextUnit::kUndeclared;  // what the indexes of a text count
   Runs intact_runs = Runs::kNone;              // the directions of typing in which concurrent runs do not interleave
   bool empty_vanish = false;                   // a document need not show its empty maps, lists and texts

@@ -10,6 +10,7 @@
 
 #include "harness/reconcile/base/features.h"
 #include "harness/reconcile/base/names.h"
+#include "harness/reconcile/base/settings.h"
 
 namespace harness::reconcile {
 
@@ -49,6 +50,13 @@ struct Rules {
   bool rising_times = false;
   Limits limits = {};
   Features features = {};
+  std::vector<Setting> settings = {};  // among which a search chooses; they are not saved
+  Json setting = {};                   // of this history, or null
+
+  void take(const Setting& chosen) {
+    setting = chosen.value;
+    features.undo_depth = chosen.undo_depth;
+  }
 };
 
 struct Step {

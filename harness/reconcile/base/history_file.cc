@@ -10,7 +10,7 @@ namespace harness::reconcile {
 namespace {
 
 constexpr const char* kFormat = "reconcile-history";
-constexpr int kVersion = 5;
+constexpr int kVersion = 6;
 constexpr int kMaxActor = 9999;
 // The deepest JSON nesting allowed in a history file. An operation comes from a program's answer, so it may be nested
 // 1000 levels deep. The file adds a few levels around it.
@@ -91,6 +91,9 @@ Rules parse_rules(const Json& json) {
   const auto features = parse_features(json.value("features", Json::object()));
   if (!features) throw std::invalid_argument(features.error());
   rules.features = *features;
+  rules.setting = json.value("setting", Json());
+  if (!rules.setting.is_null() && !rules.setting.is_object())
+    throw std::invalid_argument("\"setting\" must be an object");
   return rules;
 }
 
@@ -151,6 +154,7 @@ std::string to_file(const History& history) {
       kFormat, kVersion, text(history.reconciler), text(rules.kind), rules.replicas, rules.local,
       kDeltasNames[static_cast<size_t>(rules.deltas)], rules.merges, text(rules.amounts), rules.state_limit,
       line("limits", to_json(rules.limits)) + line("features", to_json(rules.features)) +
+          (rules.setting.is_null() ? "" : fmt::format("\n  \"setting\": {},", text(rules.setting))) +
           (earlier.empty() ? "" : fmt::format("\n  \"earlier\": [{}\n  ],", fmt::join(earlier, ","))),
       fmt::join(steps, ","));
 }

@@ -127,7 +127,8 @@ bool Usage::admit(const Json& operation, const std::string& actor, int64_t clock
   const auto made = updates_.find(actor);
   const int64_t amounts = amounts_ + std::abs(operation.value("amount", int64_t{0}));
   const int64_t earliest = std::min(earliest_clock_, clock), latest = std::max(latest_clock_, clock);
-  const bool may_update = made == updates_.end() ? actors() < limits_.max_actors : made->second < limits_.max_updates;
+  const bool may_update =
+      made == updates_.end() ? updates_.size() < limits_.max_actors : made->second < limits_.max_updates;
   if (!fit(names.items, items_) || !fit(names.keys, keys_) || !std::ranges::all_of(names.values, is_allowed) ||
       !may_update || !limits_.allows_clocks(earliest, latest) || amounts > kMaxExactSum) {
     return false;

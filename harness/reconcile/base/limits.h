@@ -55,8 +55,6 @@ class Usage {
   bool has_used(const std::string& name) const { return items_.contains(name) || keys_.contains(name); }
   size_t items() const { return items_.size(); }
   size_t keys() const { return keys_.size(); }
-  size_t actors() const { return updates_.size(); }
-  size_t updates_by(const std::string& actor) const { return updates_.at(actor); }
 
  private:
   const Limits& limits_;

@@ -17,6 +17,8 @@ std::string to_text(const Request& request) {
   if (live) add("replica", Json(request.replica).dump());
   add(has_two_states ? "a" : "state", request.state);
   add(has_two_states ? "b" : request.op == "apply" ? "delta" : "state", request.argument);
+  add("ancestor", request.ancestor);
+  if (request.setting != nullptr) add("setting", request.setting->dump());
   text += '}';
   return text;
 }

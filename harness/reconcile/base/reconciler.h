@@ -24,6 +24,8 @@ struct Request {
   std::string_view state = {};     // empty if the request is for a live replica
   std::string_view replica = {};   // the name of that live replica
   std::string_view argument = {};  // the state to merge or to load, or the delta to apply
+  std::string_view ancestor = {};  // of the two states of a three-way merge
+  const Json* setting = nullptr;   // of the history; null if the type lists no settings
   std::string_view holder = {};    // the actor whose state it is; this is no part of the protocol
 };
 std::string to_text(const Request& request);        // the line that a program gets

@@ -35,7 +35,7 @@ void Replay::edit(std::span<const Step> steps, bool goes_on) {
     requests = Json::array({{{"op", "transaction"}, {"actor", replica.state.name}, {"updates", requests}}});
   }
   State state = replica.state;
-  for (const Json& request : requests) state = send(state, request);
+  for (const Json& request : requests) state = send(state, request).state;
   change(replica, std::move(state));
   coverage_.could_remove = true;
   // Then not even a request to save comes between two edits.
@@ -56,9 +56,12 @@ bool Replay::add_edits(const Step& step, Json& shown, Json& requests) {
     const Updates saw = state.known | deltas_.back().what.updates;
     EditModel::Edit made = model.perform(taken.operations.emplace_back(operation), state.name, saw, shown);
     add_update(state, {operation, saw, {}});
+    count_update(operation, state.name);
     requests.emplace_back(std::move(made.request))["actor"] = state.name;
     is_predicted &= made.is_predicted;
-    if (step.names) coverage_.awkward_names += !other_than(plain_, names_in(operation)).empty();
+    const bool is_awkward = step.names && !other_than(plain_, names_in(operation)).empty();
+    coverage_.awkward_names += is_awkward;
+    taken.has_unusual_name |= is_awkward || operation.value("bytes", 1) > 1;
     coverage_.undos += is_undo_or_redo(operation);
     sentences.push_back(std::move(made.sentence));
     operation = std::ssize(sentences) < step.count && !is_undo_or_redo(operation) && model.may_go_on()

@@ -8,6 +8,10 @@ std::string statement_of(const std::string& law) {
   if (law == kAssociativity) return "merge(merge(a, b), c) must equal merge(a, merge(b, c))";
   if (law == kGrowth) return "merging a state with an earlier state of the same replica must change nothing";
   if (law == kPersistence) return "saving a replica and loading it must not change its value";
+  if (law == kAtomicity) return "a refused operation must change nothing";
+  if (law == kSequential) return "if all orders of some updates give one value, a replica that knows them must show it";
+  if (law == kIdentity) return "if one side is the common ancestor, the merge must equal the other side";
+  if (law == kPreservation) return "a change that only one side has made must survive the merge";
   return "replicas that have received the same updates must have the same value";
 }
 

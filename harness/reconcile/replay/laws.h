@@ -15,6 +15,10 @@ inline constexpr const char* kAssociativity = "associativity";
 inline constexpr const char* kGrowth = "growth";
 inline constexpr const char* kConvergence = "convergence";
 inline constexpr const char* kPersistence = "persistence";
+inline constexpr const char* kAtomicity = "atomicity";
+inline constexpr const char* kSequential = "the sequential specification";
+inline constexpr const char* kIdentity = "identity";
+inline constexpr const char* kPreservation = "preservation";
 
 // The law as a sentence, for example "merge(a, b) must equal merge(b, a)".
 std::string statement_of(const std::string& law);

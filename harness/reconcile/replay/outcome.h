@@ -22,11 +22,15 @@ struct Failure {
   enum class Cause {
     kWrongValue,  // a read differs from the model
     kLaw,         // two states that must be equal give different reads
+    kInvariant,   // a state breaks one of the type's own rules
     kBadAnswer,   // the program exited, or its answer has the wrong form
     kTimeout,
     kTooLarge,    // a state is larger than Rules::state_limit
     kImpossible,  // a saved step cannot be replayed; this is not a bug in the code under test
   };
+  // What led to the state that breaks an invariant. Deltas and syncs count as merges.
+  enum class BrokenBy { kStart, kUpdate, kMerge, kLoading, kCollection };
+
   Cause cause;
   std::string text;
   // Names the failure by what stays the same when one bug shows again: "missing element after a merge".
@@ -41,6 +45,9 @@ struct Failure {
   bool names_flaw = false;  // the symptom is the same on every occasion on which the flaw shows
   // For kLaw: the model could not check the value, because a replica made an update while it lacked an earlier one.
   bool follows_gaps = false;
+  std::string invariant = {};  // for kInvariant: its name
+  BrokenBy broken_by = BrokenBy::kStart;
+  bool knows_concurrent = false;  // the state that breaks it knows concurrent updates
 };
 
 inline bool is_about_a_value(const Failure& failure) {
@@ -54,10 +61,23 @@ struct TakenStep {
   std::string delta = {};  // of the step's last update
   std::vector<Json> operations = {};  // of all its updates, as the model or the program listed them
   std::string shows = {};  // the value that the replica showed afterwards, for people; empty: it was not read
+  int refusals = 0;        // how many of its updates were refused
+  Json result = {};        // that its last update returned
+  bool has_unusual_name = false;
 };
 
 // Counts of what happened in the histories that were tried. It is kept in shared memory, so it must not use the heap.
 struct Coverage {
+  // How the comparisons of a state with the orders of its updates ended (orders.h).
+  struct Comparisons {
+    int64_t matched = 0;    // an order gives the value of the state
+    int64_t undecided = 0;  // two orders give different values
+    int64_t too_many = 0;   // left out, because there are too many updates or orders
+    int64_t unlisted = 0;   // left out, because the type does not list an operation in another order
+
+    bool operator==(const Comparisons&) const = default;
+  };
+
   std::array<int64_t, kMostReplicas> updates = {};  // how many updates each replica made
   int64_t changes = 0;                              // how many updates changed the value that their replica showed
   int64_t removals = 0;
@@ -85,6 +105,13 @@ struct Coverage {
   bool has_names = false;                              // whether any update had an item, a key or a value
   int64_t awkward_names = 0;                           // updates with a name that is not plain
   std::optional<std::pair<int64_t, int64_t>> amounts;  // the smallest and the largest increment
+  int64_t refusals = 0;
+  int64_t invariants = 0;  // the most that one read stated
+  Comparisons comparisons;
+  int64_t concurrent_comparisons = 0;  // of states that know concurrent updates, and were not left out
+  int64_t two_sided_merges = 0;        // three-way merges of which neither side is the ancestor
+  int64_t criss_cross_merges = 0;
+  std::bitset<kMaxSettings> settings;  // those that a history took
 };
 
 struct Outcome {

@@ -35,7 +35,7 @@ const char* occasion_of(const Step& step) {
 Replay::Replay(Reconciler& reconciler, const Rules& rules, bool exact, Coverage& coverage)
     : rules_(rules),
       exact_(exact),
-      states_(reconciler, rules),
+      states_(reconciler, rules, coverage),
       replicas_(static_cast<size_t>(rules.replicas)),
       nothing_read_{states_.model().empty(), nullptr},
       plain_(plain_names(rules.limits)),
@@ -61,6 +61,7 @@ Outcome Replay::run(std::span<const Step> steps) {
     outcome_.failure = failure;
     outcome_.failed_at_end = at_end;
     if (is_about_a_value(failure)) name_after_occasion(rules_, *outcome_.failure, occasion_);
+    if (failure.cause == Failure::Cause::kInvariant) name_broken_invariant(*outcome_.failure);
   }
   outcome_.work = states_.work();
   const bool describes = outcome_.failure || exact_;
@@ -71,6 +72,24 @@ Outcome Replay::run(std::span<const Step> steps) {
     if (!describes) describe_states();
   }
   return std::move(outcome_);
+}
+
+// The failing state is a merge that no replica holds, or else what a step has left at its replica.
+void Replay::name_broken_invariant(Failure& failure) const {
+  using enum Failure::BrokenBy;
+  constexpr const char* kOccasions[] = {"at the start", "by an update", "by a merge", "by loading",
+                                        "by garbage collection"};
+  if (failure.origins.size() > 1) {
+    failure.broken_by = kMerge;
+  } else if (const int number = failure.origins.at(0).step; number > 0) {
+    const Step& step = outcome_.steps[static_cast<size_t>(number - 1)].step;
+    failure.broken_by = step.updates()                                  ? kUpdate
+                        : step.receives_state() || step.receives_part() ? kMerge
+                        : step.what == Do::kCollect                     ? kCollection
+                                                                        : kLoading;
+  }
+  failure.symptom =
+      fmt::format("invariant \"{}\" broken {}", failure.invariant, kOccasions[static_cast<size_t>(failure.broken_by)]);
 }
 
 // Performs the first step, or the transaction that begins with it. Returns how many steps that were.

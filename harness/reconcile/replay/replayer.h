@@ -65,6 +65,7 @@ class Replay {
   void change(Replica& replica, State state);
   const Reading& reading_of(Replica& replica);
   void describe_states();
+  void name_broken_invariant(Failure& failure) const;
 
   // replicas.cc
   State save(Replica& replica);
@@ -97,11 +98,12 @@ class Replay {
   std::string remark_on(const View& view) const;
   bool update(Step step);
   void begin_updates(Replica& replica);
-  void add_update(const State& state, Update update);
-  State send(const State& state, const Json& request);
+  size_t add_update(const State& state, Update update);
+  States::Updated send(const State& state, const Json& request);
+  State attempt(const State& state, const Prepared& prepared, const Json* was);
   void check_effect(const Step& step, const Json& request, const Json& was, Replica& replica);
   void compare_with_previous_write(const Json& write, const State& state, bool changed);
-  void count(const TakenStep& taken, const Json& operation, const std::string& actor);
+  void count_update(const Json& operation, const std::string& actor);
 
   // edits.cc
   void edit(std::span<const Step> steps, bool goes_on);
@@ -129,7 +131,8 @@ class Replay {
   Outcome outcome_;
   Coverage& coverage_;
   std::set<Json> written_;
-  std::map<std::string, Json> last_writes_;  // the latest request with a time, by actor and path
+  std::map<std::string, size_t> updates_by_;  // each actor, without those that were refused
+  std::map<std::string, Json> last_writes_;   // the latest request with a time, by actor and path
 };
 
 }  // namespace harness::reconcile

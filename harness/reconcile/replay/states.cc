@@ -14,9 +14,6 @@ namespace {
 
 using Cause = Failure::Cause;
 
-// The live replica, and its actor, into which a saved state is loaded for one request.
-constexpr const char* kScratch = "r0";
-
 Failure bad_answer(const Answer& answer, const Request& request, const std::string& why) {
   const std::string text = answer.fields.dump(-1, ' ', false, Json::error_handler_t::replace);
   return {Cause::kBadAnswer,
@@ -35,10 +32,36 @@ Failure lacking(const char* field, const Answer& answer, const Request& request)
   return bad_answer(answer, request, fmt::format("the field \"{}\" is missing", field));
 }
 
+std::optional<std::string> refusal_in(const Answer& answer, const Request& request) {
+  const auto refused = answer.fields.find("refused");
+  if (refused == answer.fields.end() || refused->is_null() || *refused == false) return std::nullopt;
+  if (has_edits(std::string(request.kind)))
+    throw bad_answer(answer, request, "an edit of a list, a text, a tree or a document cannot be refused");
+  if (*refused == true) return "";
+  if (!refused->is_string()) throw bad_answer(answer, request, "\"refused\" must be a reason, true or false");
+  return refused->get<std::string>();
+}
+
+// Returns the first invariant that does not hold.
+std::optional<std::string> broken_invariant_in(const Answer& answer, const Request& request, Coverage& coverage) {
+  const auto all = answer.fields.find("invariants");
+  if (all == answer.fields.end()) return std::nullopt;
+  if (!all->is_object() || !std::all_of(all->begin(), all->end(), [](const Json& each) { return each.is_boolean(); }))
+    throw bad_answer(answer, request, "\"invariants\" must be an object with true or false for each name");
+  coverage.invariants = std::max(coverage.invariants, std::ssize(*all));
+  const auto broken = std::find(all->begin(), all->end(), false);
+  return broken == all->end() ? std::nullopt : std::optional(broken.key());
+}
+
 }  // namespace
 
-States::States(Reconciler& reconciler, const Rules& rules)
-    : reconciler_(reconciler), rules_(rules), kind_(*kind_named(rules.kind).value()), model_(make_model(rules)) {
+States::States(Reconciler& reconciler, const Rules& rules, Coverage& coverage)
+    : reconciler_(reconciler),
+      rules_(rules),
+      kind_(*kind_named(rules.kind).value()),
+      coverage_(coverage),
+      model_(make_model(rules)),
+      orders_(*this, rules, coverage) {
   reconciler.begin_history();
 }
 
@@ -68,6 +91,17 @@ Updates States::causes_of(const Updates& updates) const {
   return causes;
 }
 
+// Updates are numbered in an order that respects causality, so it is enough to look at neighbours.
+bool States::has_concurrent(const Updates& updates) const {
+  std::optional<size_t> previous;
+  for (size_t i = 0; i < updates_.size(); ++i) {
+    if (!updates[i]) continue;
+    if (previous && !causes_[i][*previous]) return true;
+    previous = i;
+  }
+  return false;
+}
+
 Updates States::seen_by_all_but(const Updates& known) const {
   Updates seen = ~Updates();
   for (size_t i = 0; i < updates_.size(); ++i) {
@@ -79,6 +113,7 @@ Updates States::seen_by_all_but(const Updates& known) const {
 // A saved state of a program with live replicas is loaded first.
 Request States::request(std::string_view op, const State& state, const Json* fields, std::string_view argument) {
   Request request{.op = op, .kind = rules_.kind, .fields = fields, .argument = argument, .holder = state.name};
+  if (!rules_.setting.is_null()) request.setting = &rules_.setting;
   if (!rules_.features.live) {
     request.state = state.json;
   } else if (state.object.empty()) {
@@ -107,24 +142,29 @@ std::optional<Failure> States::end() {
 }
 
 // Sends a request that changes the state.
-States::Updated States::change(const State& state, const Request& request, const Updates& added, bool has_delta) {
+States::Updated States::change(const State& state, const Request& request, const Updates& added, bool is_update) {
   const bool live = rules_.features.live;
   Answer answer = ask(request, state);
+  std::optional<std::string> refusal = is_update ? refusal_in(answer, request) : std::nullopt;
+  const bool has_delta = is_update && !refusal && rules_.deltas != Deltas::kNone;
+  if (!live && answer.state.empty() && refusal) answer.state = state.json;
   if (!live && answer.state.empty()) throw lacking("state", answer, request);
   if (has_delta && answer.delta.empty()) throw lacking("delta", answer, request);
   State next{live ? "" : std::move(answer.state),
-             state.known | added,
+             refusal ? state.known : state.known | added,
              state.name,
              state.origins,
              state.object,
-             live ? ++moments_ : 0};
+             live ? ++moments_ : 0,
+             state.version};
   if (live && state.object.empty()) {  // the next request may replace the scratch replica
     next.object = kScratch;
     read(next);
     save(next);
     next.object.clear();
   }
-  return {std::move(next), has_delta ? std::move(answer.delta) : ""};
+  Json result = is_update && answer.fields.contains("result") ? std::move(answer.fields["result"]) : Json();
+  return {std::move(next), has_delta ? std::move(answer.delta) : "", std::move(refusal), std::move(result)};
 }
 
 State States::save(State& state) {
@@ -134,7 +174,8 @@ State States::save(State& state) {
     if (answer.state.empty()) throw lacking("state", answer, saving);
     state.json = std::move(answer.state);
   }
-  return {state.json, state.known, state.name, state.origins};
+  return {
+      .json = state.json, .known = state.known, .name = state.name, .origins = state.origins, .version = state.version};
 }
 
 State States::load(State saved, const std::string& object, const std::string& actor) {
@@ -170,7 +211,7 @@ bool States::ignores_second_write(const Json& write, const Json& other) {
   const auto written = [&](const State& state, const Json& value) {
     Json fields = write;
     fields["value"] = value;
-    return change(state, request("write", state, &fields), {}).state;
+    return change(state, request("write", state, &fields), {}, true).state;
   };
   const auto keeps = [&](const Json& first, const Json& second) {
     const State state = written(load({}, kScratch, write["actor"]), first);
@@ -196,7 +237,17 @@ size_t States::add(const Updates& known, Update update) {
 
 States::Updated States::update(const State& state, const Json& fields, const Updates& added) {
   const auto& op = fields["op"].get_ref<const std::string&>();
-  return change(state, request(op, state, &fields), added, rules_.deltas != Deltas::kNone);
+  return change(state, request(op, state, &fields), added, true);
+}
+
+void States::conclude(const Json& fields, int step, Updated& updated) {
+  if (updated.refusal) {
+    updates_.pop_back();
+    causes_.pop_back();
+    return;
+  }
+  if (rules_.features.sequential || rules_.features.three_way) orders_.add(fields, step);
+  if (rules_.features.three_way) updated.state.version = ancestry_.add(updated.state.json, {updated.state.version});
 }
 
 State States::merge(const State& a, const State& b) {
@@ -204,7 +255,7 @@ State States::merge(const State& a, const State& b) {
   State merged{.known = a.known | b.known, .origins = a.origins};
   if (rules_.features.live) {
     merged = change(a, request("merge", a, nullptr, b.json), b.known).state;
-  } else {
+  } else if (!rules_.features.three_way) {
     std::string& cached = merges_[a.json + '\n' + b.json];
     if (cached.empty()) cached = change(a, request("merge", a, nullptr, b.json), b.known).state.json;
     merged.json = cached;
@@ -212,6 +263,7 @@ State States::merge(const State& a, const State& b) {
   merged.name = "merge(" + a.name + ", " + b.name + ")";
   merged.origins.insert(merged.origins.end(), b.origins.begin(), b.origins.end());
   merged.origins.emplace_back();
+  if (rules_.features.three_way) merge_three_way(a, b, merged);
   return merged;
 }
 
@@ -251,7 +303,8 @@ const Reading& States::read(const State& state) {
   if (!answer.fields.contains(field)) throw lacking(field, answer, reading);
   auto value = model_->normalise(answer.fields[field]);
   if (!value) throw bad_answer(answer, reading, fmt::format("\"{}\" must be {}", field, model_->shape()));
-  return readings_.emplace(key, Reading{std::move(*value), std::move(answer.fields)}).first->second;
+  std::optional<std::string> broken = broken_invariant_in(answer, reading, coverage_);
+  return readings_.emplace(key, Reading{std::move(*value), std::move(answer.fields), std::move(broken)}).first->second;
 }
 
 // Turns "merge(merge(r1, r2), r3)" into "let m1 = merge(r1, r2)" and "then merge(m1, r3)".
@@ -281,6 +334,7 @@ std::optional<EditModel::Objection> States::objection_to(const State& state, con
 void States::check_against_model(const State& state) {
   const Reading& reading = read(state);
   if ((state.known & uncertain_).any()) return;
+  check_invariants(state);
   const auto before = seen_.find(state.known);
   const bool has_passed = before != seen_.end() && before->second.reading->value == reading.value;
   if (const auto objection = has_passed ? std::nullopt : objection_to(state, reading.value)) {
@@ -293,6 +347,7 @@ void States::check_against_model(const State& state) {
                   .origins = state.origins,
                   .names_flaw = objection->names_flaw};
   }
+  if (rules_.features.sequential && !has_passed && state.known.any()) check_against_orders(state);
   const auto context = reading.answer.find("context");
   if (model_->has_causal_context() && context != reading.answer.end() && context->is_structured() &&
       context->size() > actors_) {
@@ -305,6 +360,61 @@ void States::check_against_model(const State& state) {
   }
 }
 
+void States::check_invariants(const State& state) {
+  const Reading& reading = read(state);
+  if (!reading.broken_invariant) return;
+  throw Failure{.cause = Cause::kInvariant,
+                .text = fmt::format("{} shows {}, which breaks the invariant \"{}\"", one_merge_per_line(state.name),
+                                    abbreviated(model_->text(reading.value)), abbreviated(*reading.broken_invariant)),
+                .state = state.json,
+                .shown = reading.value,
+                .origins = state.origins,
+                .invariant = abbreviated(*reading.broken_invariant),
+                .knows_concurrent = has_concurrent(state.known)};
+}
+
+void States::check_against_orders(const State& state) {
+  const Json& shown = read(state).value;
+  const auto completed = [this] { return coverage_.comparisons.matched + coverage_.comparisons.undecided; };
+  const int64_t before = completed();
+  const auto demand = orders_.unmet_demand(state.known, shown);
+  if (!demand) {
+    coverage_.concurrent_comparisons += completed() > before && has_concurrent(state.known);
+    return;
+  }
+  const Contrast texts = model_->contrast(demand->value, shown);
+  throw violation(kSequential, "lost update", state, demand->value,
+                  fmt::format("shows {}, but its updates give {} in {}{}", texts.other, texts.one,
+                              demand->orders == 1   ? "their only order"
+                              : demand->orders == 2 ? "both orders"
+                                                    : fmt::format("all {} orders", demand->orders),
+                              texts.remark));
+}
+
+void States::check_refusal(const Json& was, const State& after) {
+  const Json& shown = read(after).value;
+  if (shown == was) return;
+  const Contrast texts = model_->contrast(was, shown);
+  Failure failure =
+      violation(kAtomicity, "change by a refused operation", after, was,
+                fmt::format("must still show {}, but it shows {}{}", texts.one, texts.other, texts.remark));
+  failure.origins.clear();  // they are those of the state before this step
+  throw std::move(failure);
+}
+
+Failure States::violation(const char* law, const char* symptom, const State& state, const Json& expected,
+                          const std::string& text) {
+  return {.cause = Cause::kLaw,
+          .text = one_merge_per_line(state.name) + " " + text,
+          .symptom = symptom,
+          .law = law,
+          .state = state.json,
+          .expected = expected,
+          .shown = read(state).value,
+          .origins = state.origins,
+          .names_flaw = true};
+}
+
 void States::check(const State& state) {
   read(state);  // a read must succeed even if the state lacks causally earlier deltas
   if (has_gaps(state.known)) return;
@@ -315,7 +425,7 @@ void States::check(const State& state) {
 void States::check_convergence(const State& state) {
   const Reading& reading = read(state);
   const Seen& first = seen_.try_emplace(state.known, Seen{&reading, state.name, state.origins}).first->second;
-  if (first.reading->value == reading.value) return;
+  if (first.reading->value == reading.value || rules_.features.three_way) return;
   const Contrast texts = model_->contrast(reading.value, first.reading->value);
   throw named_by_place(state.known, {.cause = Cause::kLaw,
                                      .text = fmt::format("then {} shows {}, but {} showed {} with the same updates{}",
@@ -355,7 +465,7 @@ void States::check_equal(const char* law, const State& a, const State& b) {
   check_against_model(b);
   const Json& shown = read(a).value;
   const Json& expected = read(b).value;
-  if (shown == expected) return check_convergence(a);
+  if (shown == expected || rules_.features.three_way) return check_convergence(a);
   const Contrast texts = model_->contrast(shown, expected);
   std::vector<Origin> origins = a.origins;
   origins.insert(origins.end(), b.origins.begin(), b.origins.end());

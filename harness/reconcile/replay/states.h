@@ -10,29 +10,21 @@
 #include <vector>
 
 #include "harness/reconcile/models/edit_model.h"
-#include "harness/reconcile/replay/outcome.h"
+#include "harness/reconcile/replay/ancestry.h"
+#include "harness/reconcile/replay/orders.h"
+#include "harness/reconcile/replay/state.h"
 
 namespace harness::reconcile {
-
-// A state is a value, which requests leave as it is, unless it has an `object`. Then it stands for what a live replica
-// holds at one moment: once a request has changed that replica, only what was read or saved before is still available.
-struct State {
-  std::string json = "null";  // empty: the live replica was not saved at this moment
-  Updates known = {};
-  std::string name = {};  // for messages: "r1", "merge(r1, r2)"
-  std::vector<Origin> origins = {};
-  std::string object = {};  // the program's name for the live replica
-  size_t moment = 0;        // identifies a state that is read from a live replica; 0: it is read from `json`
-};
 
 struct Reading {
   Json value;  // the value that was read, in the model's normal form
   Json answer;
+  std::optional<std::string> broken_invariant = {};
 };
 
 class States {
  public:
-  States(Reconciler& reconciler, const Rules& rules);
+  States(Reconciler& reconciler, const Rules& rules, Coverage& coverage);
 
   const Model& model() const { return *model_; }
   EditModel* edit_model() const { return dynamic_cast<EditModel*>(model_.get()); }  // null for other kinds
@@ -52,12 +44,17 @@ class States {
 
   struct Updated {
     State state;
-    std::string delta;  // JSON text; empty if the rules have no deltas
+    std::string delta;                        // JSON text; empty if the rules have no deltas, or the update was refused
+    std::optional<std::string> refusal = {};  // its reason, which may be empty
+    Json result = {};
   };
   // Records an update at a replica that knows `known`, and returns its number.
   size_t add(const Updates& known, Update update);
-  // Sends the request for the updates that were `added`. `fields` lacks only the kind and the state.
+  // Sends the request for the updates that were `added`. `fields` lacks only the kind and the state. If it is refused,
+  // the new state knows what the old one knows.
   Updated update(const State& state, const Json& fields, const Updates& added);
+  // Completes the update that was added last, with the answer to its request: a refused one is forgotten.
+  void conclude(const Json& fields, int step, Updated& updated);
   State merge(const State& a, const State& b);  // `b` has its JSON
   State sync(const State& a, const State& b);   // both are live
   State apply(const State& state, const Updates& updates, const std::string& delta);
@@ -72,8 +69,10 @@ class States {
   // Checks that the state's value matches the model, and matches every earlier state that contains the same updates.
   void check(const State& state);
   // Checks two states that contain the same updates. Both must pass check() and show the same value. `law` names the
-  // law that is broken if the values differ.
+  // law that is broken if the values differ. Three-way merges need not keep such laws.
   void check_equal(const char* law, const State& a, const State& b);
+  // Checks that a refused update has left the value as it `was`.
+  void check_refusal(const Json& was, const State& after);
   // Whether `write`, a request as for update(), has no effect after the same write of the value `other`, nor that after
   // it. If only one of the two has none, the register breaks ties by the values.
   bool ignores_second_write(const Json& write, const Json& other);
@@ -89,19 +88,31 @@ class States {
   Request request(std::string_view op, const State& state, const Json* fields = nullptr,
                   std::string_view argument = {});
   Answer ask(const Request& request, const State& state);
-  Updated change(const State& state, const Request& request, const Updates& added, bool has_delta = false);
+  Updated change(const State& state, const Request& request, const Updates& added, bool is_update = false);
   Updates causes_of(const Updates& updates) const;
+  bool has_concurrent(const Updates& updates) const;
   void set_times(Update& update);
   std::optional<EditModel::Objection> objection_to(const State& state, const Json& shown);
   // Call check_against_model() and check_convergence() only for states that lack no causally earlier update (see
   // has_gaps()).
   void check_against_model(const State& state);
   void check_convergence(const State& state);
+  void check_invariants(const State& state);
+  void check_against_orders(const State& state);
   Failure named_by_place(const Updates& updates, Failure failure) const;
+  // `text` continues the name of the state.
+  Failure violation(const char* law, const char* symptom, const State& state, const Json& expected,
+                    const std::string& text);
+
+  // three_way.cc
+  void merge_three_way(const State& a, const State& b, State& merged);
+  void check_identity(const State& later, bool is_first, const State& merged);
+  void check_preservation(const State& ancestor, const State& a, const State& b, const State& merged);
 
   Reconciler& reconciler_;
   const Rules& rules_;
   const KindInfo& kind_;
+  Coverage& coverage_;
 
   const std::unique_ptr<Model> model_;
   std::vector<Update> updates_;
@@ -115,6 +126,8 @@ class States {
   std::unordered_map<std::string, Reading> readings_;
   std::unordered_map<std::string, std::string> merges_;
   std::unordered_map<Updates, Seen> seen_;
+  Orders orders_;
+  Ancestry ancestry_;
 };
 
 }  // namespace harness::reconcile

@@ -38,6 +38,14 @@ std::string sentence_of_series(const std::string& first, const std::string& last
   return fmt::format("{}, and so on until {} ({} updates)", first, last, count);
 }
 
+std::string remark_on_answer(const TakenStep& taken, const std::string& reason) {
+  if (taken.step.count > 1)
+    return taken.refusals == 0 ? "" : fmt::format(", with {}", counted(taken.refusals, "refusal"));
+  if (taken.refusals > 0) return ", but it is refused" + (reason.empty() ? "" : ": " + abbreviated(reason));
+  if (taken.result.is_null()) return "";
+  return ", and returns " + abbreviated(taken.result.dump(-1, ' ', false, Json::error_handler_t::replace));
+}
+
 std::span<const TakenStep> steps_to_print(const Outcome& outcome) {
   if (outcome.failure && outcome.failure->cause == Failure::Cause::kTooLarge) return {};
   return outcome.steps;

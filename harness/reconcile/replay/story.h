@@ -13,6 +13,8 @@ namespace harness::reconcile {
 std::string sentence_of(const Rules& rules, const Model& model, const Json& operation, const std::string& actor);
 // Describes a series of `count` updates, given the sentences for its first and its last update.
 std::string sentence_of_series(const std::string& first, const std::string& last, int count);
+// Continues the sentence of a step with what was refused or returned. `reason` is that of its last update.
+std::string remark_on_answer(const TakenStep& taken, const std::string& reason);
 
 // The steps to print. There are none if a state was too large: such a history has hundreds of steps, and the text of
 // the failure says all that matters.

@@ -120,8 +120,7 @@ bool Replay::update(Step step) {
   const std::string remark = remark_on(view);
   const Prepared first = prepare(replica, view, taken.operations.emplace_back(planned[0]), step.clock);
   taken.text = first.sentence + remark;
-  add_update(replica.state, first.update);
-  State state = send(replica.state, first.request);
+  State state = attempt(replica.state, first, &before.value);
   // The record grows with each update, so that it ends with the one that gets no answer.
   for (size_t i = 1; taken.step.count < step.count; ++i) {
     Json operation = own ? next_own_operation(step, state) : i < planned.size() ? planned[i] : Json();
@@ -130,38 +129,63 @@ bool Replay::update(Step step) {
     if (rules_.local && carries_context()) view.reading = &states_.read(state);
     taken.step.operation = step.operation;
     taken.step.vary = step.vary;
-    Prepared next = prepare(replica, view, taken.operations.emplace_back(std::move(operation)), step.clock);
+    const Prepared next = prepare(replica, view, taken.operations.emplace_back(std::move(operation)), step.clock);
     taken.text = sentence_of_series(first.sentence, next.sentence, ++taken.step.count) + remark;
-    add_update(state, std::move(next.update));
-    state = send(state, next.request);
+    state = attempt(state, next, nullptr);
   }
+  const bool is_refused = taken.refusals == taken.step.count;
+  if (is_refused) deltas_.pop_back();
   change(replica, std::move(state));
-  if (step.names && !own) coverage_.awkward_names += !other_than(plain_, names_in(planned[0])).empty();
+  if (is_refused) return !exact_ || taken.step.count == step.count;
+  taken.has_unusual_name = step.names && !own && !other_than(plain_, names_in(planned[0])).empty();
+  coverage_.awkward_names += taken.has_unusual_name;
   check_effect(taken.step, first.request, before.value, replica);
   return !exact_ || taken.step.count == step.count;
 }
 
-// This function and the next two work on the step that was recorded last.
+// This function and the next three work on the step that was recorded last.
 void Replay::begin_updates(Replica& replica) {
   deltas_.push_back({{states_.updates()}, given_number_, 0});
   State& before = replica.before_update.emplace(replica.state);
   before.name = fmt::format("[the state of {} before step {}]", replica.state.name, outcome_.steps.size());
 }
 
-void Replay::add_update(const State& state, Update update) {
-  count(outcome_.steps.back(), update.operation, state.name);
+// Returns the number of the update.
+size_t Replay::add_update(const State& state, Update update) {
   Updates& added = deltas_.back().what.updates;
   const size_t number = states_.add(state.known | added, std::move(update));
   added.set(number);
   authors_.push_back(state.name);
-  coverage_.concurrent_pairs += static_cast<int64_t>(number - states_.causes_of(number).count());
+  return number;
 }
 
-State Replay::send(const State& state, const Json& request) {
+States::Updated Replay::send(const State& state, const Json& request) {
   Produced<StepDeltas>& deltas = deltas_.back();
   States::Updated updated = states_.update(state, request, deltas.what.updates);
   deltas.number = outcome_.steps.back().step.number;
-  outcome_.steps.back().delta = deltas.what.texts.emplace_back(std::move(updated.delta));
+  if (!updated.refusal) outcome_.steps.back().delta = deltas.what.texts.emplace_back(std::move(updated.delta));
+  return updated;
+}
+
+// Makes an update that may be refused. `was` is the value of `state`, or null if that has not been read.
+State Replay::attempt(const State& state, const Prepared& prepared, const Json* was) {
+  TakenStep& taken = outcome_.steps.back();
+  const size_t number = add_update(state, prepared.update);
+  States::Updated updated = send(state, prepared.request);
+  states_.conclude(prepared.request, taken.step.number, updated);
+  taken.refusals += updated.refusal.has_value();
+  taken.result = std::move(updated.result);
+  taken.text += remark_on_answer(taken, updated.refusal.value_or(""));
+  if (!updated.refusal) {
+    count_update(prepared.update.operation, state.name);
+    return std::move(updated.state);
+  }
+  deltas_.back().what.updates.reset(number);
+  authors_.pop_back();
+  ++coverage_.refusals;
+  // Within a series, a live replica has lost its earlier value by now.
+  if (was == nullptr && !rules_.features.live) was = &states_.read(state).value;
+  if (was != nullptr) states_.check_refusal(*was, updated.state);
   return std::move(updated.state);
 }
 
@@ -195,12 +219,16 @@ void Replay::compare_with_previous_write(const Json& write, const State& state, 
                 .shown = states_.read(state).value};
 }
 
-void Replay::count(const TakenStep& taken, const Json& operation, const std::string& actor) {
+// Counts the update that was added last.
+void Replay::count_update(const Json& operation, const std::string& actor) {
+  const TakenStep& taken = outcome_.steps.back();
+  const size_t number = states_.updates() - 1;
+  coverage_.concurrent_pairs += static_cast<int64_t>(number - states_.causes_of(number).count());
   const auto raise = [](int64_t& most, size_t now) { most = std::max(most, static_cast<int64_t>(now)); };
   ++coverage_.updates[static_cast<size_t>(taken.step.replica)];
   coverage_.removals += taken.step.what == Do::kRemove;
-  raise(coverage_.most_actors, usage_.actors());
-  raise(coverage_.most_updates, usage_.updates_by(actor));
+  raise(coverage_.most_updates, ++updates_by_[actor]);
+  raise(coverage_.most_actors, updates_by_.size());
   if (is_laws(rules_.kind)) return;
   raise(coverage_.most_items, usage_.items());
   raise(coverage_.most_keys, usage_.keys());

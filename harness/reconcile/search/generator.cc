@@ -111,6 +111,12 @@ std::vector<Step> draw_history(const Rules& rules, const Drawing& drawing, Histo
   return Generator(rules, drawing, id, use != nullptr ? *use : unused).run();
 }
 
+// Each round through the settings starts at a random one, since patterns and lengths take turns too.
+size_t draw_setting(size_t count, const Drawing& drawing, HistoryId id) {
+  const auto index = static_cast<size_t>(id.index);
+  return (index + rc::Random({drawing.seed, index / count, id.large, 1}).next() % count) % count;
+}
+
 // A large history starts only once a part of its work is saved up, so that a short search stays short.
 HistoryId Mixture::next() const {
   constexpr size_t kLeastWorkPerUpdate = 8;

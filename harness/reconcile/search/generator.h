@@ -37,6 +37,8 @@ struct PatternUse {
 
 // The result depends only on the first three arguments. The history's patterns are added to `use`.
 std::vector<Step> draw_history(const Rules& rules, const Drawing& drawing, HistoryId id, PatternUse* use = nullptr);
+// Returns the index of the history's setting, of which there are `count`. The first `count` histories take them all.
+size_t draw_setting(size_t count, const Drawing& drawing, HistoryId id);
 
 // Takes histories from the two sequences, so that both get the same share of the work (Outcome::work).
 class Mixture {

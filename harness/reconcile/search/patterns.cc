@@ -296,53 +296,113 @@ void add_clocks(Script& s) {
   }
 }
 
+// ---- What has run
+
+// How many of the steps that were taken and not refused have this property.
+template <typename Predicate>
+auto steps_with(const Outcome& outcome, const Predicate& has) {
+  return std::ranges::count_if(
+      outcome.steps, [&has](const TakenStep& taken) { return taken.refusals < taken.step.count && has(taken.step); });
+}
+
+template <Do kWhat>
+bool took(const Outcome& o) {
+  return steps_with(o, [](const Step& step) { return step.what == kWhat; }) > 0;
+}
+bool updated(const Outcome& o) { return took<Do::kUpdate>(o) || took<Do::kRemove>(o); }
+bool undid(const Outcome& o) {
+  return steps_with(o, [](const Step& step) { return is_undo_or_redo(step.operation); }) > 0;
+}
+bool omitted_read(const Outcome& o) {
+  return steps_with(o, [](const Step& step) { return step.unread; }) > 0;
+}
+bool had_series(const Outcome& o) {
+  return steps_with(o, [](const Step& step) { return step.count > 1; }) > 0;
+}
+bool had_clock(const Outcome& o) {
+  return steps_with(o, [](const Step& step) { return step.clock > 0; }) > 0;
+}
+bool had_numbered_actor(const Outcome& o) {
+  return steps_with(o, [](const Step& step) { return step.actor > 0; }) > 0;
+}
+bool had_unusual_name(const Outcome& o) { return std::ranges::any_of(o.steps, &TakenStep::has_unusual_name); }
+
+bool had_many_actors(const Outcome& outcome) {
+  constexpr int kManyActors = 10;
+  int writers = 0;
+  std::bitset<kMostReplicas> has_written;  // the current actor of each replica
+  for (const TakenStep& taken : outcome.steps) {
+    auto written = has_written[static_cast<size_t>(taken.step.replica)];
+    if (taken.step.what == Do::kCrash || taken.step.what == Do::kRestart) written = false;
+    if (!taken.step.updates() || taken.refusals == taken.step.count || written) continue;
+    written = true;
+    ++writers;
+  }
+  return writers >= kManyActors;
+}
+
+bool was_large(const Outcome& outcome) {
+  constexpr int kHundred = 100;
+  int updates = 0;
+  for (const TakenStep& taken : outcome.steps) updates += taken.step.updates() ? taken.step.count - taken.refusals : 0;
+  return updates > kHundred;
+}
+
 using enum Pattern::Place;
 
 // clang-format off
 constexpr Pattern kPatterns[] = {
     {"crashes", kRates, {50, 50, 20}, may_crash,
-     [](Script& s) { s.rates.weight(Do::kCrash) = s.rates.weight(Do::kPersist) = 1; }},
-    {"deltas that overtake states", kRates, {50, 50, 50}, has_any_order, [](Script& s) { s.rates.overtaken = 30; }},
-    {"unusual names", kRates, {0, 100, 0}, [](const Script& s) { return s.id.index % 2 == 1; }, use_awkward_names},
-    {"many actors", kRates, {0, 8, 0}, [](const Script& s) { return may_crash(s) && !s.rates.names; }, use_visitors},
-    {"series", kRates, {0, 20, 0}, [](const Script& s) { return !s.rates.names && !s.rates.visitors; }, use_series},
+     [](Script& s) { s.rates.weight(Do::kCrash) = s.rates.weight(Do::kPersist) = 1; }, took<Do::kCrash>},
+    {"deltas that overtake states", kRates, {50, 50, 50}, has_any_order, [](Script& s) { s.rates.overtaken = 30; },
+     took<Do::kDeliver>},
+    {"unusual names", kRates, {0, 100, 0}, [](const Script& s) { return s.id.index % 2 == 1; }, use_awkward_names,
+     had_unusual_name},
+    {"many actors", kRates, {0, 8, 0}, [](const Script& s) { return may_crash(s) && !s.rates.names; }, use_visitors,
+     had_many_actors},
+    {"series", kRates, {0, 20, 0}, [](const Script& s) { return !s.rates.names && !s.rates.visitors; }, use_series,
+     had_series},
     // In a text, any names stand for wide characters, which are too common to wait for the later histories.
     {"early wide characters", kRates, {25, 0, 0}, [](const Script& s) { return s.rules.kind == "text"; },
-     [](Script& s) { s.rates.names = std::make_shared<const Names>(plain_names(s.rules.limits)); }},
+     [](Script& s) { s.rates.names = std::make_shared<const Names>(plain_names(s.rules.limits)); }, had_unusual_name},
     {"bursts of edits", kRates, {67, 67, 67}, is_edited,
-     [](Script& s) { s.rates.followed = s.one_of({30, 70}), s.rates.joined = s.one_of({0, 60, 90}); }},
-    {"edits of one container", kRates, {75, 75, 75}, is_document, use_one_container},
+     [](Script& s) { s.rates.followed = s.one_of({30, 70}), s.rates.joined = s.one_of({0, 60, 90}); }, updated},
+    {"edits of one container", kRates, {75, 75, 75}, is_document, use_one_container, updated},
     {"typing", kRates, {67, 67, 0}, [](const Script& s) { return is_edited(s) && s.rates.series == 0; },
-     [](Script& s) { s.rates.series = s.one_of({10, 40}); }},
+     [](Script& s) { s.rates.series = s.one_of({10, 40}); }, had_series},
     {"scattered undos", kRates, {50, 50, 50}, [](const Script& s) { return s.rules.features.undo; },
-     [](Script& s) { s.rates.undone = s.one_of({20, 50}); }},
+     [](Script& s) { s.rates.undone = s.one_of({20, 50}); }, undid},
     {"garbage collection", kRates, {67, 67, 67}, [](const Script& s) { return s.rules.features.collect; },
-     [](Script& s) { s.rates.collections = s.one_of({10, 30}); }},
-    {"reloads", kRates, {67, 67, 67}, is_live, [](Script& s) { s.rates.reloads = s.one_of({5, 25}); }},
-    {"saves", kRates, {50, 50, 50}, is_live, [](Script& s) { s.rates.saves = 20; }},
+     [](Script& s) { s.rates.collections = s.one_of({10, 30}); }, took<Do::kCollect>},
+    {"reloads", kRates, {67, 67, 67}, is_live, [](Script& s) { s.rates.reloads = s.one_of({5, 25}); },
+     took<Do::kReload>},
+    {"saves", kRates, {50, 50, 50}, is_live, [](Script& s) { s.rates.saves = 20; }, took<Do::kPersist>},
     {"syncs", kRates, {67, 67, 67}, [](const Script& s) { return s.rules.features.sync; },
-     [](Script& s) { s.rates.syncs = s.one_of({50, 100}); }},
-    {"omitted reads", kRates, {40, 40, 40}, is_live, [](Script& s) { s.rates.unread = s.one_of({50, 100}); }},
+     [](Script& s) { s.rates.syncs = s.one_of({50, 100}); }, took<Do::kSync>},
+    {"omitted reads", kRates, {40, 40, 40}, is_live, [](Script& s) { s.rates.unread = s.one_of({50, 100}); },
+     omitted_read},
 
     {"similar actor names", kOpening, {0, 33, 33}, [](const Script& s) { return may_crash(s) && has_peers(s); },
-     add_similar_actors},
+     add_similar_actors, had_numbered_actor},
     {"a shared start", kOpening, {65, 65, 65}, [](const Script& s) { return is_edited(s) || is_live(s); },
-     add_shared_start},
-    {"hundreds of updates", kOpening, {0, 0, 100}, [](const Script&) { return true; }, add_growth},
+     add_shared_start, updated},
+    {"hundreds of updates", kOpening, {0, 0, 100}, [](const Script&) { return true; }, add_growth, was_large},
 
     {"runs of undos", kRuns, {15, 25, 0}, [](const Script& s) { return is_document(s) && s.rules.features.undo; },
-     add_undo_run},
-    {"conflicts in two places", kRuns, {0, 8, 10}, has_peers, add_conflicts},
+     add_undo_run, undid},
+    {"conflicts in two places", kRuns, {0, 8, 10}, has_peers, add_conflicts, updated},
     {"crossing moves", kRuns, {10, 10, 0}, [](const Script& s) { return s.rules.kind == "tree" && has_peers(s); },
-     add_crossing_moves},
-    {"a late return", kRuns, {0, 6, 0}, has_peers, add_late_return},
+     add_crossing_moves, updated},
+    {"a late return", kRuns, {0, 6, 0}, has_peers, add_late_return, updated},
     {"removals of what another replica edits", kRuns, {0, 8, 10},
-     [](const Script& s) { return has_peers(s) && s.drawing.removals; }, add_collected_removal},
+     [](const Script& s) { return has_peers(s) && s.drawing.removals; }, add_collected_removal, took<Do::kRemove>, true},
 
     {"edits at the end of a chunk", kClosing, {0, 6, 0}, [](const Script& s) { return has_indexes(s.rules.kind); },
-     add_long_insert},
-    {"missing deltas", kClosing, {100, 100, 100}, [](const Script& s) { return s.uses_deltas; }, add_missing_deltas},
-    {"real times", kClosing, {0, 50, 50}, [](const Script& s) { return has_times(s.rules.kind); }, add_clocks},
+     add_long_insert, updated},
+    {"missing deltas", kClosing, {100, 100, 100}, [](const Script& s) { return s.uses_deltas; }, add_missing_deltas,
+     took<Do::kDeliver>},
+    {"real times", kClosing, {0, 50, 50}, [](const Script& s) { return has_times(s.rules.kind); }, add_clocks,
+     had_clock},
 };
 // clang-format on
 static_assert(std::size(kPatterns) <= kMaxPatterns);
@@ -350,5 +410,11 @@ static_assert(std::size(kPatterns) <= kMaxPatterns);
 }  // namespace
 
 std::span<const Pattern> patterns() { return kPatterns; }
+
+void count_patterns(const PatternUse& drawn, const Outcome& outcome, PatternUse& all) {
+  all.possible |= drawn.possible;
+  for (size_t i = 0; i < std::size(kPatterns); ++i)
+    all.histories[i] += drawn.histories[i] > 0 && kPatterns[i].has_run(outcome);
+}
 
 }  // namespace harness::reconcile

@@ -3,6 +3,7 @@
 
 #include <span>
 
+#include "harness/reconcile/replay/outcome.h"
 #include "harness/reconcile/search/script.h"
 
 namespace harness::reconcile {
@@ -24,9 +25,14 @@ struct Pattern {
   Shares shares;
   bool (*is_possible)(const Script&);
   void (*add)(Script&);
+  // Whether the steps that were really taken have it. A type may lack what the pattern asks for, or refuse it.
+  bool (*has_run)(const Outcome&);
+  bool needs_removals = false;  // so a search does not miss it if the type has none
 };
 
 std::span<const Pattern> patterns();  // those of one place are added in this order
+// Adds to `all` those patterns of one history that have run.
+void count_patterns(const PatternUse& drawn, const Outcome& outcome, PatternUse& all);
 
 // A search has only about a dozen large histories, so they go through all sizes in turn. The sizes lie a little beyond
 // powers of two.

@@ -8,6 +8,7 @@
 
 #include "harness/reconcile/base/text.h"
 #include "harness/reconcile/replay/laws.h"
+#include "harness/reconcile/replay/orders.h"
 #include "harness/reconcile/replay/story.h"
 #include "harness/reconcile/search/patterns.h"
 
@@ -35,6 +36,7 @@ std::string coverage_text(const Rules& rules, const Coverage& covered, size_t wi
       "covered: " + counted(std::reduce(covered.updates.begin(), covered.updates.end()), "update"),
       counted(covered.concurrent_pairs, "pair") + " of concurrent updates"};
   if (covered.removals > 0) parts.push_back(counted(covered.removals, "removal"));
+  if (covered.refusals > 0) parts.push_back(counted(covered.refusals, "refusal"));
   if (covered.equal_writes > 0)
     parts.push_back(counted(covered.equal_writes, "write") + " of a value that was written before");
   if (covered.equal_times > 0) parts.push_back(counted(covered.equal_times, "equal time"));
@@ -43,6 +45,12 @@ std::string coverage_text(const Rules& rules, const Coverage& covered, size_t wi
     parts.push_back(fmt::format("amounts from {} to {}", grouped(amounts->first), grouped(amounts->second)));
   }
   parts.push_back(counted(covered.merges, "merge"));
+  if (rules.features.three_way) {
+    parts.push_back(fmt::format("{} with changes on both sides ({} criss-cross)",
+                                counted(covered.two_sided_merges, "merge"), grouped(covered.criss_cross_merges)));
+  }
+  if (covered.invariants > 0) parts.push_back(counted(covered.invariants, "invariant"));
+  if (covered.settings.any()) parts.push_back(counted(static_cast<int64_t>(covered.settings.count()), "setting"));
   if (rules.deltas != Deltas::kNone) {
     parts.push_back(fmt::format("{} delivered ({} out of order, {} repeated)", counted(covered.deltas, "delta"),
                                 grouped(covered.deltas_out_of_order), grouped(covered.deltas_repeated)));
@@ -60,6 +68,34 @@ std::string coverage_text(const Rules& rules, const Coverage& covered, size_t wi
   if (covered.most_keys > 0) parts.push_back("up to " + counted(covered.most_keys, "key"));
   if (covered.awkward_names > 0) parts.push_back(counted(covered.awkward_names, "unusual name"));
   return in_lines(parts, width);
+}
+
+std::string comparisons_text(const Coverage::Comparisons& count, size_t width) {
+  std::vector<std::string> parts{
+      fmt::format("compared with the orders of their updates: {} that an order gives", counted(count.matched, "value")),
+      grouped(count.undecided) + " on which the orders differ",
+      fmt::format("{} left out for more than {} updates or {} orders", grouped(count.too_many), kMaxUpdatesInOrder,
+                  kMaxOrders)};
+  if (count.unlisted > 0)
+    parts.push_back(grouped(count.unlisted) + " left out for an operation that is not listed in another order");
+  return in_lines(parts, width);
+}
+
+// What a type without a model may still get wrong, and how to have that checked. Empty if nothing can be added.
+std::string caveat_of(const Report& report) {
+  if (!is_laws(report.rules.kind) || report.replayed || report.tried == 0 || !report.new_findings().empty()) return "";
+  constexpr const char* kSequentialAdvice = R"(To find lost updates, add "sequential": true to the description.)";
+  constexpr const char* kInvariantsAdvice = R"(To check the rules of your application, state them as "invariants".)";
+  const bool has_invariants = report.coverage.invariants > 0;
+  if (report.rules.features.sequential) {
+    if (report.coverage.concurrent_comparisons == 0)
+      return "No concurrent updates were compared with their orders, so replicas may agree on a wrong answer.";
+    if (has_invariants) return "";
+    return fmt::format("Where the orders of updates differ, any value passes. {}", kInvariantsAdvice);
+  }
+  return fmt::format("Only the laws {}were checked, so replicas may agree on a wrong answer. {}{}{}",
+                     has_invariants ? "and the invariants " : "", kSequentialAdvice, has_invariants ? "" : " ",
+                     has_invariants ? "" : kInvariantsAdvice);
 }
 
 std::string patterns_text(const PatternUse& use, size_t width) {
@@ -82,6 +118,8 @@ std::vector<std::string> never_drawn(const Report& report) {
       {covered.concurrent_pairs == 0, "concurrent updates"},
       {covered.could_remove && covered.removals == 0, "removals"},
       {rules.merges && covered.merges == 0, "merges between updates"},
+      {rules.features.sequential && covered.concurrent_comparisons == 0, "other orders of concurrent updates"},
+      {rules.features.three_way && covered.criss_cross_merges == 0, "criss-cross merges"},
       {rules.deltas != Deltas::kNone && covered.deltas == 0, "deltas"},
       {any_order && covered.deltas_out_of_order == 0, "deltas out of order"},
       {any_order && covered.deltas_repeated == 0, "repeated deltas"},
@@ -100,8 +138,12 @@ std::vector<std::string> never_drawn(const Report& report) {
   for (const auto& [missing, what] : cases) {
     if (missing) never.push_back(what);
   }
+  for (size_t i = 0; i < rules.settings.size(); ++i) {
+    if (!covered.settings[i]) never.push_back("the setting " + abbreviated(rules.settings[i].value.dump()));
+  }
   for (size_t i = 0; i < patterns().size(); ++i) {
     const bool is_run = patterns()[i].place == Pattern::Place::kRuns;  // the counts above cover the other patterns
+    if (patterns()[i].needs_removals && !covered.could_remove) continue;
     if (is_run && report.patterns.possible[i] && report.patterns.histories[i] == 0)
       never.emplace_back(patterns()[i].name);
   }
@@ -115,6 +157,7 @@ void add_story(std::vector<Line>& lines, const Rules& rules, const Outcome& outc
   const auto add_detail = [&lines](const std::string& label, const std::string& text) {
     if (!text.empty()) lines.push_back({kDetail, label + " " + text});
   };
+  if (!rules.setting.is_null()) lines.push_back({kPlain, "setting: " + abbreviated(rules.setting.dump())});
   for (const TakenStep& taken : steps_to_print(outcome)) {
     lines.push_back({kStep, fmt::format("{:<3} {}", std::to_string(taken.step.number) + ".", taken.text)});
     const bool has_state = !by_values && !taken.state.empty();
@@ -135,6 +178,21 @@ void add_story(std::vector<Line>& lines, const Rules& rules, const Outcome& outc
     end = std::min(errors.find('\n', begin), errors.size());
     lines.push_back({kVerbatim, "  | " + abbreviated(errors.substr(begin, end - begin))});
   }
+}
+
+std::string remark_on_invariant(const Report& report, const Failure& failure) {
+  using enum Failure::BrokenBy;
+  if (failure.broken_by == kUpdate)
+    return "The update breaks the invariant at its own replica, which could have refused it.";
+  if (failure.broken_by != kMerge) return "";
+  if (!failure.knows_concurrent)
+    return "Only the merge breaks the invariant, although no updates are concurrent. So the merge itself is wrong.";
+  const bool by_update_too = std::ranges::any_of(report.new_findings(), [&failure](const Finding* each) {
+    return each->smallest.failure->broken_by == kUpdate && each->smallest.failure->invariant == failure.invariant;
+  });
+  if (by_update_too) return "In this history only the merge breaks the invariant. In another one, an update does.";
+  return "Each update kept the invariant at its own replica, and only the merge breaks it. So these operations need "
+         "coordination, unless the merge can settle their conflict.";
 }
 
 std::string remark_on_repeating(const Finding& finding) {
@@ -195,22 +253,37 @@ Json coverage_json(const Report& report) {
           {"most_keys", covered.most_keys},
           {"awkward_names", covered.awkward_names},
           {"undos", covered.undos},
-          {"unread_steps", covered.unread_steps}};
+          {"unread_steps", covered.unread_steps},
+          {"refusals", covered.refusals},
+          {"invariants", covered.invariants},
+          {"settings", covered.settings.count()},
+          {"two_sided_merges", covered.two_sided_merges},
+          {"criss_cross_merges", covered.criss_cross_merges},
+          {"orders",
+           {{"matched", covered.comparisons.matched},
+            {"undecided", covered.comparisons.undecided},
+            {"too_many", covered.comparisons.too_many},
+            {"unlisted", covered.comparisons.unlisted}}}};
 }
 
 Json json_of(const Finding& finding) {
-  constexpr const char* kCauses[] = {"wrong-value", "law", "bad-answer", "timeout", "too-large", "impossible"};
+  constexpr const char* kCauses[] = {"wrong-value", "law",       "invariant", "bad-answer",
+                                     "timeout",     "too-large", "impossible"};
+  constexpr const char* kBrokenBy[] = {"start", "update", "merge", "loading", "collection"};
   constexpr const char* kRepeats[] = {"alone", "after-earlier-histories", "never", "not-tried"};
   Json steps = Json::array();
   for (const TakenStep& taken : finding.smallest.steps) {
     Json& step = steps.emplace_back(to_json(taken.step));
     step["text"] = taken.text;
     if (!taken.shows.empty()) step["shows"] = taken.shows;
+    if (taken.refusals > 0) step["refusals"] = taken.refusals;
+    if (!taken.result.is_null()) step["result"] = taken.result;
     if (!taken.state.empty()) step["state"] = Json::parse(taken.state);
     if (!taken.delta.empty()) step["delta"] = Json::parse(taken.delta);
   }
   const Failure& failure = *finding.smallest.failure;
   const Remains& remains = failure.remains;
+  const bool is_invariant = failure.cause == Failure::Cause::kInvariant;
   return {{"name", text_or_null(finding.name)},
           {"other_symptoms", finding.other_symptoms},
           {"histories", finding.histories},
@@ -218,6 +291,9 @@ Json json_of(const Finding& finding) {
           {"cause", kCauses[static_cast<size_t>(failure.cause)]},
           {"text", failure.text},
           {"law", text_or_null(failure.law)},
+          {"invariant", is_invariant ? Json(failure.invariant) : Json()},
+          {"broken_by", is_invariant ? Json(kBrokenBy[static_cast<size_t>(failure.broken_by)]) : Json()},
+          {"setting", finding.history.rules.setting},
           {"expected", failure.expected},
           {"shown", failure.shown},
           {"state", parsed_or_null(failure.state)},
@@ -253,13 +329,19 @@ std::string headline_of(const Report& report, const std::string& subject, const 
   }
   if (has_known) return tried + ", all findings are known";
   if (report.rules.kind == "document") return tried + ", all edits act as on plain JSON, and replicas agree";
-  return tried + (is_laws(report.rules.kind) ? ", all laws hold" : ", all reads match the reference model");
+  const bool has_invariants = report.coverage.invariants > 0;
+  if (!is_laws(report.rules.kind))
+    return tried + ", all reads match the reference model" + (has_invariants ? ", and all invariants hold" : "");
+  return fmt::format("{}, all laws {}hold{}", tried, has_invariants ? "and invariants " : "",
+                     report.coverage.concurrent_comparisons > 0 ? ", and no lost update was found" : "");
 }
 
 std::vector<Line> lines_of(const Report& report, const Finding& finding) {
   using enum Line::Style;
   std::vector<Line> lines{{kVerbatim, "finding: " + finding.name}};
-  add_story(lines, report.rules, finding.smallest);
+  add_story(lines, finding.history.rules, finding.smallest);
+  if (std::string text = remark_on_invariant(report, *finding.smallest.failure); !text.empty())
+    lines.push_back({kPlain, std::move(text)});
   if (report.replayed && finding.again.empty() && finding.replay.empty()) return lines;
   if (!finding.advice.empty()) lines.push_back({kPlain, finding.advice});
   const std::string remark = remark_on_repeating(finding);
@@ -299,10 +381,13 @@ std::vector<Line> lines_of(const Report& report, size_t width) {
   if (report.replayed && report.findings.empty()) add_story(lines, report.rules, *report.replayed);
   if (report.replayed || report.tried == 0 || has_failed) return lines;
   lines.push_back({kRemark, coverage_text(report.rules, report.coverage, width)});
+  if (report.coverage.comparisons != Coverage::Comparisons())
+    lines.push_back({kRemark, comparisons_text(report.coverage.comparisons, width)});
   if (std::string text = patterns_text(report.patterns, width); !text.empty())
     lines.push_back({kRemark, std::move(text)});
   if (const auto never = never_drawn(report); !never.empty())
     lines.push_back({kPlain, fmt::format("not covered by these histories: {}", fmt::join(never, "; "))});
+  if (std::string text = caveat_of(report); !text.empty()) lines.push_back({kPlain, std::move(text)});
   return lines;
 }
 
@@ -337,6 +422,7 @@ Json to_json(const Report& report) {
           {"findings", findings},
           {"known", known},
           {"never_drawn", never_drawn(report)},
+          {"caveat", text_or_null(caveat_of(report))},
           {"coverage", coverage_json(report)}};
 }
 

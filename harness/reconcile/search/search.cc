@@ -9,6 +9,7 @@
 #include "harness/reconcile/base/text.h"
 #include "harness/reconcile/replay/replay.h"
 #include "harness/reconcile/search/advice.h"
+#include "harness/reconcile/search/patterns.h"
 #include "harness/reconcile/search/same_flaw.h"
 #include "harness/reconcile/search/shrink.h"
 
@@ -105,6 +106,7 @@ class Search {
         drawing_(drawing),
         options_(options),
         report_{rules, drawing.histories},
+        rules_(rules),
         progress_(Progress{Mixture(rules, drawing)}) {}
 
   Report run() {
@@ -140,7 +142,7 @@ class Search {
     Outcome outcome = {};
   };
 
-  const Rules& rules() const { return report_.rules; }
+  const Rules& rules() const { return rules_; }
   bool goes_on() const { return progress_->tried < report_.wanted && !has_enough(); }
 
   bool has_enough() const {
@@ -151,8 +153,15 @@ class Search {
 
   Trial try_next() {
     Trial trial{progress_->coverage, progress_->patterns};
-    const std::vector<Step> steps = draw_history(rules(), drawing_, progress_->mixture.next(), &trial.patterns);
-    trial.outcome = replay_here(reconciler_, rules(), steps, trial.coverage);
+    const HistoryId id = progress_->mixture.next();
+    if (!rules_.settings.empty()) {
+      const size_t setting = draw_setting(rules_.settings.size(), drawing_, id);
+      rules_.take(rules_.settings[setting]);
+      trial.coverage.settings.set(setting);
+    }
+    PatternUse drawn;
+    trial.outcome = replay_here(reconciler_, rules(), draw_history(rules(), drawing_, id, &drawn), trial.coverage);
+    count_patterns(drawn, trial.outcome, trial.patterns);
     return trial;
   }
 
@@ -216,7 +225,8 @@ class Search {
   // Where reads are left out, a wrong value is noticed only at a later step, and would be named after that one.
   Outcome with_all_reads(Outcome failed) {
     std::vector<Step> steps = steps_of(failed);
-    if (!is_about_a_value(*failed.failure) || std::ranges::none_of(steps, &Step::unread)) return failed;
+    const bool was_read = is_about_a_value(*failed.failure) || failed.failure->cause == Cause::kInvariant;
+    if (!was_read || std::ranges::none_of(steps, &Step::unread)) return failed;
     for (Step& step : steps) step.unread = false;
     Outcome read = replay(reconciler_, rules(), steps);
     return read.failure && !options_.stop() ? std::move(read) : std::move(failed);
@@ -309,6 +319,7 @@ class Search {
   const Drawing& drawing_;
   const SearchOptions& options_;
   Report report_;
+  Rules rules_;  // with the setting of the latest history
   Reconciler::Manner manner_;
   std::set<std::string>
       traced_;  // by joins_simpler_finding(), so that two symptoms cannot refer to each other for ever

@@ -20,6 +20,7 @@ struct Description {
   std::vector<int64_t> amounts;
   Limits limits;
   Features features;
+  std::vector<Setting> settings;
 };
 
 std::expected<Description, std::string> parse_description(const Json& json) {
@@ -49,18 +50,21 @@ std::expected<Description, std::string> parse_description(const Json& json) {
       const auto limits = parse_limits(value);
       if (!limits) return wrong(limits.error());
       description.limits = *limits;
-    } else if (!is_feature(field)) {
+    } else if (field != "settings" && !is_feature(field)) {
       return wrong(fmt::format(
           "\"{}\" is not a valid field. The fields are \"kinds\" (a list of names), \"local\" and \"merge\" (true or "
           "false), \"deltas\" (\"causal\" or \"any\"), \"amounts\" (a list of integers), \"limits\" (an object), "
           "\"live\", \"sync\", \"transactions\", \"undo\", \"redo\", \"undo_depth\", \"empty_containers\", "
-          "\"collect\", \"text_unit\" and \"intact_runs\"",
+          "\"collect\", \"sequential\", \"three_way\", \"settings\", \"text_unit\" and \"intact_runs\"",
           abbreviated(field)));
     }
   }
   const auto features = parse_features(json);
   if (!features) return wrong(features.error());
   description.features = *features;
+  const auto settings = parse_settings(json);
+  if (!settings) return wrong(settings.error());
+  description.settings = *settings;
   for (const std::string& kind : description.kinds) {
     if (const auto known = kind_named(kind); !known)
       return wrong(fmt::format("kind \"{}\": {}", abbreviated(kind), known.error()));
@@ -78,7 +82,10 @@ std::expected<Rules, std::string> rules_for(const std::string& kind, const Wishe
               .state_limit = wishes.state_limit,
               .rising_times = wishes.rising_times,
               .limits = wishes.limits.value_or(program.limits),
-              .features = program.features};
+              .features = program.features,
+              .settings = program.settings};
+  rules.features.sequential &= is_laws(kind);  // the model of any other kind finds lost updates
+  if (!rules.settings.empty()) rules.take(rules.settings[0]);
   if (const std::string why = check_rules(rules); !why.empty()) return std::unexpected(why);
   if (const std::string why = check_amounts(rules.amounts); !why.empty()) return std::unexpected(why);
   if (rules.replicas > 1 && !rules.merges && rules.deltas == Deltas::kNone) {
@@ -105,7 +112,8 @@ std::expected<Rules, std::string> rules_for(const std::string& kind, const Wishe
 bool has_kind(Reconciler& reconciler, Rules rules) {
   rules.deltas = Deltas::kNone;
   rules.local = true;  // with `local`, the models accept more formats of answers
-  States states(reconciler, rules);
+  Coverage unused;
+  States states(reconciler, rules, unused);
   const auto succeeds = [&reconciler](const auto& ask) {
     try {
       ask();
@@ -149,6 +157,13 @@ std::string check_rules(const Rules& rules) {
   if (has_edits(rules.kind) && rules.state_limit > 0)
     return "--state-limit cannot be used with lists, text, trees or documents";
   if (rules.features.sync && !rules.merges) return R"("sync" cannot be combined with "merge": false)";
+  const Features& has = rules.features;
+  if ((has.three_way || has.sequential) && !is_laws(rules.kind))
+    return fmt::format(R"("{}" needs the kind laws, not {})", has.three_way ? "three_way" : "sequential", rules.kind);
+  if (has.three_way && (has.live || has.collect || !rules.merges || rules.deltas != Deltas::kNone))
+    return R"("three_way" cannot be combined with live replicas, deltas, garbage collection or "merge": false)";
+  if (has.sequential && has.live && !rules.merges)
+    return R"("sequential" cannot be combined with live replicas that have "merge": false)";
   return "";
 }
 

@@ -1,4 +1,4 @@
-add_executable(reconcile_test edit_models_test.cc library_test.cc reconcile_test.cc)
+add_executable(reconcile_test applications_test.cc edit_models_test.cc library_test.cc reconcile_test.cc)
 target_link_libraries(reconcile_test PRIVATE harness_reconcilers GTest::gmock GTest::gtest_main)
 discover_tests(reconcile_test)
 

@@ -330,8 +330,8 @@ TEST(ReconcileFile, WhatIsWrongWithItIsSaid) {
   EXPECT_EQ(parse_history("[]").error(), "this is not a history saved by harness fuzz reconcile");
   EXPECT_TRUE(parse_history("{\"format\":").error().starts_with("parse error at line 1"));
   EXPECT_EQ(parse_history(std::string(100'000, '[')).error(), "the JSON is nested more than 1010 levels deep");
-  EXPECT_EQ(parse_history(R"({"format":"reconcile-history","version":6,"steps":[]})").error(),
-            "the file has format version 6, but this program supports only versions 1 to 5");
+  EXPECT_EQ(parse_history(R"({"format":"reconcile-history","version":7,"steps":[]})").error(),
+            "the file has format version 7, but this program supports only versions 1 to 6");
   EXPECT_EQ(parse_history(
                 file_with(R"({"do":"update","at":1,"operation":1,"count":900},{"do":"update","at":1,"operation":1})"))
                 .error(),
@@ -345,8 +345,8 @@ TEST(ReconcileFile, WhatIsWrongWithItIsSaid) {
 TEST(ReconcileFile, KeepsItsLimitsAndIsReadInEveryVersion) {
   const History limited{{.kind = "cart", .limits = {.max_items = 7, .alphabet = "xy", .reserved = {"x"}}}, {}};
   Json file = Json::parse(to_file(limited));
-  EXPECT_EQ(file["version"], 5);
-  for (int version = 2; version <= 5; ++version) {
+  EXPECT_EQ(file["version"], 6);
+  for (int version = 2; version <= 6; ++version) {
     file["version"] = version;
     EXPECT_EQ(parse_history(file.dump()).value().rules.limits, limited.rules.limits);
   }

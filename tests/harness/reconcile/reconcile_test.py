@@ -197,6 +197,26 @@ def test_long_values_are_shown_where_they_differ(harness):
     assert "garbled" in text and "they differ at /zz" in text and len(text) < 500
 
 
+def test_coverage_counts_only_what_ran(harness):
+    def patterns(program, *flags):
+        ended = harness("fuzz reconcile --json --histories 150", *flags, *command_of(program, harness.folder))
+        return {name for name, histories in ended.json[0]["coverage"]["patterns"].items() if histories}
+
+    needing_names_or_removals = {"unusual names", "removals of what another replica edits"}
+    assert patterns("", "--kind", "cart") >= needing_names_or_removals | {"hundreds of updates"}
+    assert not patterns("", "--kind", "laws") & needing_names_or_removals
+    assert not patterns("", "--kind", "counter") & needing_names_or_removals
+    assert "hundreds of updates" not in patterns("", "--kind", "cart", "--limits", '{"max_updates":2}')
+
+
+def test_a_published_bug_is_told_from_another_that_the_same_release_fixed():
+    bugs = runpy.run_path(str(TREE / "tests/crdts/published/bugs.py"))["BUGS"]
+    steps = [{"do": "update", "operation": {"op": op}} for op in ("set", "remove", "set", "undo", "undo")]
+    failure = {"name": "document: wrong value after an undo", "steps": steps}
+    assert bugs["yjs-500"].is_shown_by(failure) and not bugs["yjs-447"].is_shown_by(failure)
+    assert not bugs["yjs-500"].is_shown_by({**failure, "steps": steps[2:]})
+
+
 @pytest.mark.long("soak")
 @pytest.mark.parametrize("name", ["yjs-248", "yjs-297", "yjs-355", "yjs-417", "yjs-447", "automerge-151",
                                   "automerge-258", "automerge-579", "loro-635"])

@@ -68,6 +68,7 @@ SMALL = """--histories 120 --limits '{"max_items":30}'"""
 SAVED = shlex.quote(str(Path(__file__).resolve().with_name("saved-by-0.4.0.json")))
 SAVED_TIMES = shlex.quote(str(Path(__file__).resolve().with_name("times-saved-by-0.5.0.json")))
 SAVED_UNDO = shlex.quote(str(Path(__file__).resolve().with_name("undo-saved-by-0.6.0.json")))
+SAVED_LAWS = shlex.quote(str(Path(__file__).resolve().with_name("laws-saved-as-version-5.json")))
 EMPTIED = shlex.quote(str(Path(__file__).resolve().with_name("emptied-key.json")))
 FEW = "--histories 100"
 SET, SETS = "--kind add-wins-set", "--kind map:add-wins-set"
@@ -94,7 +95,7 @@ ROWS = {
     "Starter.JavaScript": Row("counter.js", FEW),
     "Starter.Go": Row("counter.go", FEW),
     "Starter.Cpp": Row("counter.cc", FEW),
-    "Starter.Laws": Row("user.py", FEW, says=["all laws hold"]),
+    "Starter.Laws": Row("user.py", FEW, says=["all laws hold, and no lost update was found"]),
     # For each kind of CRDT, a faulty program that the search must catch.
     "Liar.AddWins": quick(wrong("right.py other-bias", SET, 4)),
     "Liar.RemoveWins": wrong("right.py other-bias", "--kind remove-wins-set", 4),
@@ -226,6 +227,8 @@ ROWS = {
     "Saved.Version4StillFails": quick(Row("nested.py undoes-one-edit", f"--replay {SAVED_UNDO}", 1, ["after an undo"])),
     "Saved.Version4StillPasses": quick(Row("nested.py", f"--replay {SAVED_UNDO}")),
     "Saved.ADeleteMaySeeARemovalAlone": quick(Row("published.py sets", f"--replay {EMPTIED}")),
+    "Saved.Version5StillFails": quick(Row("faulty.py growth", f"--replay {SAVED_LAWS}", 1, ["This violates growth"])),
+    "Saved.Version5StillPasses": quick(Row("faulty.py none", f"--replay {SAVED_LAWS}")),
     "Saved.Version1StillPasses": quick(Row("published.py sets", f"--replay {SAVED}")),
     "Help.PointsToLocal": wrong("faulty.py textbook", "--kind values", 2, "add --local"),
     "Help.Throws": quick(wrong("faulty.py throws", "--kind counter", 2, "exited without answering", "RuntimeError")),
@@ -282,6 +285,56 @@ ROWS = {
     # The Dynamo paper, §4.4
     "Reported.DynamoPruning": published("siblings", "clock-is-pruned-at-ten", "--kind values", 32),
 }
+
+# The merges of applications.
+LAWS_ONLY = '{"sequential":false}'
+
+
+def application(name: str, flags: str = FEW, exit_code: int = 0, *says: str) -> Row:
+    return Row(f"serve_application.py {name}", flags, exit_code, list(says))
+
+
+def wrong_application(name: str, *says: str, mended: str = "") -> Row:
+    return wrong(f"serve_application.py {name}", "--histories 200 --shrink-time 10m", 6, *says,
+                 mended=mended and f"serve_application.py {mended}")
+
+
+APPLICATIONS = {
+    "GiftCard": wrong_application("GiftCard", "never negative", "broken by a merge"),
+    "Roster": wrong_application("Roster", "somebody is on call"),
+    "Likes": wrong_application("Likes", "laws: lost update"),
+    "Contact": wrong_application("Contact", "laws: lost update", mended="ContactByField"),
+    "Projects": wrong_application("Projects", '"each task has a project" broken by a merge', "need coordination"),
+    "Invoices": wrong_application("Invoices", '"numbers are unique" broken by a merge'),
+    "Tickets": wrong_application("Tickets", "change by a refused operation"),
+    "ShallowPreferences": wrong_application("ShallowPreferences", "lost change of one side", mended="DeepPreferences"),
+    "Bookmarks": wrong_application("Bookmarks", "lost change of one side"),
+    "Pantry": wrong_application("Pantry", "laws: lost update", mended="PantryByDifference"),
+    **{name: application(name, FEW, 0, "no lost update was found")
+       for name in ("Escrow", "ContactByField", "BookingLog", "DeepPreferences", "PantryByDifference")},
+    "BrokenByAnUpdate": wrong_application("CarelessGiftCard", "broken by an update", "could have refused it"),
+    "BrokenAtTheStart": application("OverdrawnFromTheStart", "--first-only", 1, "broken at the start"),
+    "InvariantIsNoBoolean": application("NumbersAsInvariants", "--first-only", 1, "true or false for each name"),
+    "AllIsRefused": application("RefusesAll", "--histories 20", 2, "no update changed", "covered: 0 updates"),
+    "ResultsDoNotHideALoss": wrong_application("LikesWithResults", "laws: lost update", "and returns"),
+    "RandomUpdatesDemandNothing": application("RandomContact", "--histories 30"),
+    "OnlyListedOperationsAreRepeated": application("Checklist", "--histories 30", 0, "not listed in another order"),
+    "LiveActorsKeepTheirOwnData": Row("visits.py", "--histories 60", says=["no lost update", "; 0 on which the orders differ"]),
+    "LiveReplicasLoseAnUpdate": wrong("visits.py no-actor", "", 2, "laws: lost update"),
+    "LawsAloneSaySo": application(f"Likes {LAWS_ONLY}", "--histories 30", 0, "may agree on a wrong answer", '"sequential": true'),
+    "ShallowMergeBreaksALaw": wrong_application(f"ShallowPreferences {LAWS_ONLY}", "This violates preservation"),
+    "RemovalFromAListMustSurvive": wrong_application(f"Bookmarks {LAWS_ONLY}", "made to the element"),
+    "UnchangedSideMustYield": wrong_application(f"KeepsOurs {LAWS_ONLY}", "This violates identity"),
+    "ThreeWayNeedNotCommute": application(f"OursWins {LAWS_ONLY}"),
+    "ThreeWayMayDeriveACount": application(f"TagsWithCount {LAWS_ONLY}"),
+    "LargeSettingPasses": application('RecentSearches {"settings":[{"size":9}]}', "--histories 30", 0, "1 setting"),
+    "SmallSettingFails": wrong_application('RecentSearches {"settings":[{"size":9},{"size":2}]}', 'setting: {"size":2}'),
+    "UntriedSettingIsListed": application('Escrow {"settings":[{"a":1},{"a":2}]}', "--histories 1", 0, "the setting {"),
+    "SettingsAreObjects": application('Likes {"settings":[3]}', "", 254, "a list of 1 to 64 objects"),
+    "SettingNeedsUndo": application('Likes {"settings":[{"undo_depth":3}]}', "", 254, 'setting 1: "undo_depth" needs'),
+    "ThreeWayHasNoDeltas": application("Pantry", "--deltas any", 254, '"three_way" cannot be combined'),
+}
+ROWS |= {f"Application.{name}": row for name, row in APPLICATIONS.items()}
 
 # Libraries from npm.
 SOME = "--histories 200"
