@@ -95,8 +95,8 @@ Adapter<Visits, std::string> visits_adapter() {
 TEST(ReconcileApplications, AnActorKeepsItsOwnDataWhenUpdatesAreRepeatedInARow) {
   Adapter<Visits, std::string> adapter = visits_adapter();
   const auto expect_no_doubt = [&adapter] {
-    EXPECT_THAT(check(adapter, kFewHistories).text,
-                AllOf(HasSubstr("no lost update was found"), HasSubstr(" 0 on which the orders differ")));
+    EXPECT_THAT(check(adapter, kFewHistories).text, AllOf(HasSubstr("no lost update was found"),
+                                                          testing::ContainsRegex("\\s0 on which the orders differ")));
   };
   expect_no_doubt();
   adapter.merge = [](Visits& visits, const Visits& other) { visits.all.insert(other.all.begin(), other.all.end()); };

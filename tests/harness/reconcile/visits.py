@@ -19,9 +19,11 @@ def answer(request: Json) -> Json:
     replica = replicas[request["replica"]]
     if op == "update" and replica["next"] == 4:
         return {"refused": True}
-    if op in ("update", "merge"):
-        new = [f"{'' if MISTAKE == 'no-actor' else replica['actor']}:{replica['next']}"] if op == "update" else saved["visits"]
-        replica.update(visits=sorted({*replica["visits"], *new}), next=replica["next"] + (op == "update"))
+    if op == "update":
+        replica.update(visits=sorted({*replica["visits"], f"{replica['actor']}:{replica['next']}"}), next=replica["next"] + 1)
+    if op == "merge":
+        both = sorted({*replica["visits"], *saved["visits"]})
+        replica["visits"] = max(replica["visits"], saved["visits"], key=len) if MISTAKE == "longer-wins" else both
     return {"state": replica, "operations": ["visit"], "value": len(replica["visits"])}
 
 
