@@ -219,7 +219,7 @@ def test_a_published_bug_is_told_from_another_that_the_same_release_fixed():
 
 @pytest.mark.long("soak")
 @pytest.mark.parametrize("name", ["yjs-248", "yjs-297", "yjs-355", "yjs-417", "yjs-447", "automerge-151",
-                                  "automerge-258", "automerge-579", "loro-635"])
+                                  "automerge-258", "automerge-579", "loro-635", "loro-982"])
 def test_a_published_bug_is_found_and_its_fix_passes_the_same_history(harness, name):
     needs_program("npm")
     benchmark = runpy.run_path(str(TREE / "tests/crdts/published/bugs.py"))
