@@ -62,7 +62,9 @@ export function secondsText(seconds) {
   return `${seconds.toFixed(Math.abs(seconds) < 0.1 ? 4 : Math.abs(seconds) < 100 ? 3 : 1)} s`;
 }
 
+const COMMAS = new Intl.NumberFormat("en-US");
+
 /** @param {number} number */
 export function withCommas(number) {
-  return number.toLocaleString("en-US");
+  return COMMAS.format(number);
 }

@@ -1,6 +1,7 @@
 // The page that lists the saved runs and searches, newest first. The address #FOLDER opens one of them, or a finding.
 import { data, h, withCommas } from "dom";
 import { address, commandPart, countsPart, detailsOf } from "run_details";
+import { searchableText, termsOf } from "run_filter";
 
 /**
  * @typedef {object} Run
@@ -171,11 +172,15 @@ function rowsOf(entry) {
   return h("tbody", {}, ...own, ...findings.flatMap((finding) => findingRows(entry, finding)));
 }
 
-/** The text in which the filter looks. @param {Entry} entry */
-function wordsOf(entry) {
-  const { run, workload, nemesis, system, mode, world, bug, seed, findings } = entry;
-  const words = [stateOf(entry), ...brokenIn(entry), run, ...when(run), workload, nemesis, system, mode, world, bug, seed];
-  return ` ${words.join(" ").toLowerCase()}${findings ? " search" : ""}`;
+/** An entry, whose rows are made when they are first shown or searched. @param {Entry} entry */
+function listed(entry) {
+  /** @type {{ element: HTMLElement, text: string } | undefined} */
+  let rows;
+  const make = () => {
+    const element = rowsOf(entry);
+    return { element, text: searchableText(element, entry.run) };
+  };
+  return { entry, rows: () => (rows ??= make()) };
 }
 
 // The number of entries shown at a time. A table of thousands of rows would be slow.
@@ -183,7 +188,7 @@ const PAGE = 200;
 const MAX_CHIPS = 12;
 let limit = PAGE;
 
-/** @type {{ entry: Entry, text: string, element?: HTMLElement }[]} */
+/** @type {ReturnType<typeof listed>[]} */
 const entries = [];
 /** What the buttons above the table have selected; "" for everything. */
 const chosen = { state: "", broken: "" };
@@ -237,15 +242,14 @@ function showTotals() {
 /** Shows the entries that are selected. @param {number} atMost */
 function show(atMost) {
   limit = atMost;
-  // Match each search term only at the start of a word, so that "valid" does not find "invalid".
-  const words = filter.value.toLowerCase().split(/\s+/).filter(Boolean);
+  const terms = filter.value === "" ? [] : termsOf(filter.value, entries.map(({ rows }) => rows().text));
   const found = entries.filter(
-    ({ entry, text }) =>
-      words.every((word) => text.includes(` ${word}`)) &&
+    ({ entry, rows }) =>
+      terms.every((term) => rows().text.includes(term)) &&
       (chosen.state === "" || stateOf(entry) === chosen.state) &&
       (chosen.broken === "" || brokenIn(entry).includes(chosen.broken)),
   );
-  const shown = [head, ...found.slice(0, limit).map((each) => (each.element ??= rowsOf(each.entry)))];
+  const shown = [head, ...found.slice(0, limit).map(({ rows }) => rows().element)];
   if (shown.length !== table.children.length || shown.some((element, i) => element !== table.children[i])) {
     table.replaceChildren(...shown);
   }
@@ -258,7 +262,7 @@ function show(atMost) {
 
 /** @param {Batch} batch */
 function add(batch) {
-  entries.push(...batch.runs.map((entry) => ({ entry, text: wordsOf(entry) })));
+  entries.push(...batch.runs.map(listed));
   showTotals();
   show(limit);
 }

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
+import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
 
@@ -25,6 +26,8 @@ export async function open(where, look, options = {}) {
   /** @type {string[]} */
   const heard = [];
   page.on("console", (message) => {
+    // The browser logs a refused button and a lost connection too, which the dashboard handles.
+    if (/^http:.*\/(act|events)$/.test(message.location().url)) return;
     if (message.type() === "error" || message.type() === "warning") heard.push(message.text());
   });
   page.on("pageerror", (error) => heard.push(String(error.stack ?? error)));
@@ -53,6 +56,11 @@ export async function accessible(page) {
     .filter((/** @type {any} */ finding) => ["serious", "critical"].includes(finding.impact))
     .map((/** @type {any} */ finding) => `${finding.id}: ${finding.help}: ${finding.nodes[0].html}`);
   assert.deepEqual(serious, []);
+}
+
+/** With SCREENSHOTS=FOLDER, saves a picture of the page there. @param {Page} page @param {string} name */
+export async function screenshot(page, name) {
+  if (process.env.SCREENSHOTS) await page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}.png`) });
 }
 
 /** To be called when all tests of a file are done. */

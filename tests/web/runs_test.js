@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { after, before, test } from "node:test";
-import { accessible, close, open } from "./browser.js";
+import { accessible, close, open, screenshot } from "./browser.js";
 import { storeOf } from "./many_runs.js";
 import { start } from "./program.js";
 
@@ -41,7 +41,18 @@ test("runs are found by their words, and their files are there", async () => {
   });
 });
 
-test("runs and searches are listed together, and a finding has all that explains it", async () => {
+test("a number in the filter stays with its label", async () => {
+  await open(server.url, async (page) => {
+    await page.getByText("3,000 of 3,000 match").waitFor();
+    const filters = { "seed 2": "1", "3 nodes": "3,000", "1,007 ops": "1", "seed 3000": "0", "set r=2": "1,000", "kill seed 8": "1" };
+    for (const [words, count] of Object.entries(filters)) {
+      await page.getByLabel("Filter").fill(words);
+      assert.equal(await page.getByRole("status").textContent(), `${count} of 3,000 match`, words);
+    }
+  });
+});
+
+test("runs and searches are listed together, and a finding has all that explains it", async (t) => {
   const searched = mkdtempSync(`${tmpdir()}/searched-`);
   for (const [command, code] of /** @type {const} */ ([
     ["fuzz --bug double-increment -w counter --seed 5 --runs 50 --first-only --jobs 1 --shrink-time 1s", 1],
@@ -51,12 +62,22 @@ test("runs and searches are listed together, and a finding has all that explains
     assert.equal(spawnSync(process.env.HARNESS ?? "harness", [...command.split(" "), "--store", searched]).status, code);
   }
   const site = await start(["serve", "--store", searched, "--listen", "127.0.0.1:0"]);
+  t.after(site.stop);
   await open(site.url, async (page) => {
     await page.getByText("3 of 3 match").waitFor();
     const [lossy, clean, failed] = await page.locator("tbody").allTextContents();
     assert.match(lossy, /^! valid, with losses\d+ acknowledged additions? w\w+ lost/);
     assert.match(clean, /^✓ validno failure.*2 runs/);
     assert.match(failed, /^✗ invalid.*counter: increment counted twice1 of \d+ runs?/);
+
+    for (const [i, shown] of (await page.locator("tbody").allInnerTexts()).entries()) {
+      await page.getByLabel("Filter").fill(shown.replaceAll(/\s+/g, " ").replaceAll("ReportDetails", "Report Details"));
+      assert.deepEqual(await page.locator("tbody").allTextContents(), [[lossy, clean, failed][i]], "all words of a row find it");
+    }
+    await page.getByLabel("Filter").fill("lost seed 4");
+    assert.deepEqual(await page.locator("tbody").allTextContents(), [lossy]);
+    await screenshot(page, "runs-filter");
+    await page.getByLabel("Filter").clear();
 
     await page.getByRole("button", { name: "counter: increment counted twice" }).click();
     await page.getByText("1 of 3 match").waitFor();
