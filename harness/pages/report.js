@@ -6,6 +6,7 @@ import { explorer } from "explorer";
 import { unpackHistory } from "history";
 import { unpackLogs } from "logs";
 import { differingTable, dumpsTable, scrolling } from "replicas";
+import { figuresOf } from "result_tables";
 import { ringPicture } from "ring";
 import { stalenessTable } from "staleness";
 import { circumstancesOf } from "story";
@@ -73,7 +74,7 @@ function verdictSection() {
   const { sign, look, says } = verdicts[verdict];
   const lossy = verdict === "valid" && losses !== "";
   const failed = leading ?? results.find((result) => result.verdict === "invalid");
-  const sentence = storyOf.get(leading?.witnesses[0])?.sentence ?? (failed && `${nameOf(failed.checker)}: ${failed.summary}`);
+  const sentence = storyOf.get(leading?.witnesses[0])?.sentence ?? (failed && `${nameOf(failed.checker)}: ${figuresOf(failed).line}`);
   return h(
     "section",
     { class: "verdict" },
@@ -127,6 +128,7 @@ function checkersSection() {
 function resultRow(result) {
   const allowed = report.lossy_checkers.includes(result.checker);
   const { sign, look } = allowed ? { sign: "!", look: "unsure" } : verdicts[result.verdict];
+  const { line, table } = figuresOf(result);
   const evidence = Object.entries(result.evidence).map(([what, count]) => `${what}: ${withCommas(count)}`);
   return h(
     "tr",
@@ -139,11 +141,12 @@ function resultRow(result) {
       h(
         "details",
         {},
-        h("summary", {}, result.summary),
+        h("summary", {}, line),
         h("p", {}, result.promise),
         evidence.length > 0 && h("p", {}, ["Evidence", ...evidence].join(" · ")),
         result.details !== null && h("pre", {}, JSON.stringify(result.details, null, 1)),
       ),
+      table,
     ),
   );
 }
@@ -173,7 +176,7 @@ function findingParts([lead, ...others]) {
     h("details", { class: "also" }, h("summary", {}, label), ...witnesses.map(card));
   const [first, ...more] = lead.witnesses;
   return [
-    h("p", { class: "also faint" }, h("strong", {}, nameOf(lead.checker)), `: ${lead.summary}`),
+    h("p", { class: "also faint" }, h("strong", {}, nameOf(lead.checker)), `: ${figuresOf(lead).line}`),
     ...others.map(({ checker, witnesses }) =>
       closed(`${nameOf(checker)} reports the same keys or operations: ${witnesses[0].title}`, witnesses),
     ),

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { accessible, close, open } from "./browser.js";
+import { accessible, close, open, screenshot } from "./browser.js";
 
 const folder = mkdtempSync(join(tmpdir(), "report-test-"));
 const broken = join(folder, "runs", "latest", "report.html");
@@ -100,6 +100,20 @@ test("a loss that the settings allow is the headline", async () => {
     await accessible(page);
   });
 });
+
+test("gives one count of operations, and availability as a table", () =>
+  open(broken, async (page) => {
+    const shown = await page.locator("section:not(.verdict)").allInnerTexts();
+    assert.deepEqual(shown.join("\n").match(/[\d,]+ operations/g), [await page.locator("output[for=search]").innerText()]);
+    const { results } = JSON.parse(readFileSync(join(folder, "runs", "latest", "results.json"), "utf8"));
+    const { places } = results.find((/** @type {any} */ { checker }) => checker === "availability").details;
+    const table = page.getByRole("group", { name: "Availability" });
+    assert.deepEqual(await table.locator("td:first-child").allTextContents(), Object.keys(places));
+    const unanswered = Object.values(places).map(({ operations, answered }) => (operations - answered).toLocaleString("en-US"));
+    assert.deepEqual(await table.locator("td:last-child").allTextContents(), unanswered);
+    await table.scrollIntoViewIfNeeded();
+    await screenshot(page, "report-availability");
+  }));
 
 test("finds operations, and shows them closer", () =>
   open(broken, async (page) => {
