@@ -1,6 +1,8 @@
 cold_sources(harness_lib
+  dashboard/controls.cc
   dashboard/dashboard.cc
   dashboard/key_watch.cc
+  dashboard/lineup.cc
   dashboard/programs.cc
   dashboard/scene.cc
   dashboard/scene_player.cc

@@ -10,7 +10,8 @@ import { shownIn } from "live";
  *   `versions` is null if the node has no record. `more_hints` is true if it has too many hints to search them all.
  * @typedef {{ key: string, homes: string[], held: Record<string, Held | null> }} Copies
  *   As harness/browser/dashboard/key_watch.cc writes it.
- * @typedef {{ name: string, side: number, replica: boolean, trouble: string, handicaps: string[], held: Held | null }} Card
+ * @typedef {{ name: string, side: number, replica: boolean, answers: boolean, trouble: string, handicaps: string[],
+ *   held: Held | null }} Card
  */
 
 const SHADES = 4;
@@ -50,13 +51,13 @@ function heldView({ versions, hints, more_hints }, replica) {
 }
 
 /** @param {Card} card */
-function cardView({ name, replica, trouble, handicaps, held }) {
+function cardView({ name, replica, answers, trouble, handicaps, held }) {
   return h(
     "div",
     { class: `copy${replica ? " replica" : ""}${trouble ? " away" : ""}`, role: "group", "aria-label": `${name} holds` },
     h("p", { class: "name" }, h("b", {}, name), " ", replica && h("span", { class: "remark" }, "replica")),
-    trouble && h("p", { class: "remark bad" }, `✗ ${trouble}${held ? "; last seen:" : ""}`),
     ...handicaps.map((text) => h("p", { class: "remark unsure" }, text)),
+    trouble && h("p", { class: "remark bad" }, `✗ ${trouble}${held && !answers ? "; last seen:" : ""}`),
     ...(held ? heldView(held, replica) : []),
   );
 }
@@ -79,7 +80,8 @@ export function copiesView() {
         name: node.name,
         side: sideOf(state, node.name),
         replica: copies.homes.includes(node.name),
-        trouble: troubleOf(state, node),
+        answers: node.answers,
+        trouble: troubleOf(node),
         handicaps: handicapsOf(node),
         held: copies.held[node.name],
       }));

@@ -1,5 +1,5 @@
 // The dashboard of a running cluster: the ring, the nodes, their failure detectors, and the faults in force.
-import { act, listen, nodesThere, page, sideOf, troubleOf } from "live_cluster";
+import { DISCONNECTED, act, listen, page, sideOf, troubleOf } from "live_cluster";
 import { copiesView } from "copies";
 import { h, withCommas } from "dom";
 import { shownIn, write } from "live";
@@ -7,6 +7,7 @@ import { nodesTable } from "nodes_table";
 import { opinions } from "opinions";
 import { ringView } from "pie";
 import { errorsPart, linksPart, messagesPart, requestsPart, statesPart } from "programs";
+import { actionButton } from "refusal";
 import { tryValue } from "try_value";
 
 /** @typedef {import("live_cluster").State} State */
@@ -33,6 +34,7 @@ function operationsASecond(now) {
   return at > first.at ? Math.max(0, (now.operations - first.operations) / (at - first.at)) : 0;
 }
 
+const about = h("p", { class: "faint" });
 const status = h("p", { class: "status" });
 const faults = h("p", { class: "status", role: "status" });
 
@@ -42,38 +44,26 @@ function showStatus(now) {
   if (now.left !== null) parts.push(`${Math.max(0, now.left / 1000).toFixed(0)} s left`);
   if (now.operations > 0) parts.push(`${withCommas(now.operations)} operations`, `${operationsASecond(now).toFixed(0)} a second`);
   if (now.fail + now.info > 0) parts.push(`${withCommas(now.fail)} failed`, `${withCommas(now.info)} unknown`);
+  write(about, now.about);
+  write(failure, now.failure && `✗ ${now.failure}`);
   write(load, now.load ? "Stop the load" : "Start a load");
   write(status, parts.filter((part) => part !== "").join(", "));
   const wrong = [now.faults, now.change ?? ""].filter((part) => part !== "").join("; ");
   write(faults, wrong ? `✗ ${wrong}` : "✓ no fault in force");
+  for (const line of [faults, status, failure]) line.title = line.textContent ?? ""; // a long line is cut off
   faults.className = wrong ? "status bad" : "status good";
 }
 
 // ---- Buttons
 
-const said = h("span", { role: "status", class: "said" });
-
-/** @param {Promise<string>} doing */
-async function say(doing) {
-  try {
-    write(said, await doing);
-  } catch (error) {
-    write(said, `✗ ${/** @type {Error} */ (error).message}`);
-  }
-}
-
-/** @param {string} word @param {() => Promise<string>} does */
-function button(word, does) {
-  return h("button", { type: "button", onclick: () => say(does()) }, word);
-}
-
-const load = button("Start a load", () => act(state?.load ? "stop-load" : "start-load"));
+const failure = h("span", { role: "alert", class: "bad" });
+const load = actionButton("Start a load", () => act(state?.load ? "stop-load" : "start-load"));
 
 // ---- The page
 
 const ring = h("div", { class: "ring-place" });
 const showRing = shownIn(ring, (/** @type {import("pie").Ring} */ what) => [ringView(what)]);
-const nodes = nodesTable(say);
+const nodes = nodesTable();
 const seen = opinions();
 const values = page.values
   ? tryValue((name, slot) => {
@@ -85,7 +75,7 @@ const values = page.values
 const copies = copiesView();
 const copiesTitle = h("h2");
 
-const parts = { states: statesPart(), links: linksPart(say), requests: requestsPart(), messages: messagesPart(), errors: errorsPart() };
+const parts = { states: statesPart(), links: linksPart(), requests: requestsPart(), messages: messagesPart(), errors: errorsPart() };
 
 const siblings = h("div");
 const showSiblings = shownIn(siblings, (/** @type {{ of: Record<string, number>, all: number }} */ { of, all }) => [
@@ -132,20 +122,20 @@ function show(now, owned) {
         share: now.shares?.[node.name] ?? 0,
         items: node.items,
         side: sideOf(now, node.name),
-        trouble: nodesThere(now).includes(node) ? troubleOf(now, node) : "",
+        trouble: troubleOf(node),
       })),
     });
   }
 }
 
-const lost = h("p", { role: "alert", class: "bad" });
+const lost = h("p", { role: "alert", class: "lost bad" });
 const buttons = h(
   "p",
   { class: "buttons" },
   load,
-  page.members && button("Add a node", () => act("join")),
-  button("Undo all faults", () => act("undo-all")),
-  said,
+  page.members && actionButton("Add a node", () => act("join")),
+  actionButton("Undo all faults", () => act("undo-all")),
+  failure,
 );
 
 /** @param {string} title @param {...Node} parts */
@@ -153,15 +143,22 @@ function section(title, ...parts) {
   return h("section", {}, h("h2", {}, title), ...parts);
 }
 
-const nodesSection = section("Nodes", nodes.place, ...(page.programs ? [parts.links.place] : []), ...(page.playground ? [buttons] : []));
+// Whatever changes its height comes below the buttons.
+const nodesSection = h(
+  "section",
+  {},
+  h("div", { class: "heading" }, h("h2", {}, "Nodes"), page.playground && buttons),
+  nodes.place,
+  page.programs && parts.links.place,
+);
 const notesSection = section("What happened", notes);
 
 function layout() {
   const columns = (/** @type {import("dom").Child[]} */ ...sections) => h("div", { class: "columns" }, ...sections);
   if (page.programs) {
     return [
+      h("div", { class: "columns controls" }, nodesSection, section("Send a request", parts.requests.place)),
       parts.states.place,
-      columns(nodesSection, section("Send a request", parts.requests.place)),
       columns(section("Messages, the newest first", parts.messages.place)),
       columns(notesSection, section("Standard error", parts.errors.place)),
     ];
@@ -171,15 +168,13 @@ function layout() {
   if (!values) return [h("div", { class: "columns first" }, ring, nodesSection), columns(detector, siblings), notesSection];
   return [
     nodesSection,
-    h("section", {}, copiesTitle, copies.place),
     values.place,
+    h("section", {}, copiesTitle, copies.place),
     h("div", { class: "columns first" }, ring, columns(detector, siblings)),
     notesSection,
   ];
 }
 
-const header = h("header", {}, h("h1", {}, page.title), h("p", { class: "faint" }, page.about));
+const header = h("header", {}, h("h1", {}, page.title), about);
 document.querySelector("main")?.append(header, lost, h("div", { class: "statuses" }, faults, status), ...layout());
-listen(show, (connected) =>
-  write(lost, connected ? "" : "The harness has ended or does not answer. This is the last known state."),
-);
+listen(show, (connected) => write(lost, connected ? "" : `${DISCONNECTED} It shows the last known state.`));

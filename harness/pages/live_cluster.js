@@ -5,12 +5,13 @@ import { data } from "dom";
  * What the server sends (harness/browser/dashboard/dashboard.cc).
  * @typedef {object} NodeState
  * @property {string} name
- * @property {boolean} takes_part
+ * @property {boolean} takes_part the host has a node, which may be joining or leaving
+ * @property {string} membership member, joining, leaving, lost or left
  * @property {boolean} answers
  * @property {number | null} port the port at which redis-cli reaches the node
  * @property {boolean} slow its links are slowed down by its button
  * @property {string[]} undo actions that would end the faults of this node
- * @property {number} [items]
+ * @property {number} [items] this and the following are missing while the node does not answer
  * @property {number} [hints]
  * @property {number} [requests]
  * @property {number} [served]
@@ -20,6 +21,7 @@ import { data } from "dom";
  */
 /**
  * @typedef {object} State
+ * @property {string} about describes the cluster
  * @property {string} phase
  * @property {number | null} left
  * @property {boolean} load the clients are working
@@ -29,13 +31,13 @@ import { data } from "dom";
  * @property {number} info
  * @property {string} detail
  * @property {string} faults
+ * @property {string} failure why a fault or a change of members has failed after its button was accepted, or ""
  * @property {string[][]} sides
  * @property {string[][]} cut_links
  * @property {import("programs").Programs | null} programs
  * @property {import("copies").Copies | null} copies
  * @property {import("scene").Scene | null} scene
  * @property {string | null} change
- * @property {Record<string, string> | null} members
  * @property {Record<string, number> | null} shares
  * @property {NodeState[]} nodes
  * @property {Record<string, number>} siblings
@@ -53,7 +55,7 @@ import { data } from "dom";
  * `programs` is true if they speak Maelstrom's protocol.
  * `whole` says why this cluster cannot be partitioned, and is empty if it can.
  * `why_not` has the actions skew-clock and slow-links if they get buttons, each with the reason why it is impossible, or "".
- * @type {{ token: string, title: string, about: string, whole: string, playground: boolean, members: boolean, values: boolean,
+ * @type {{ token: string, title: string, whole: string, playground: boolean, members: boolean, values: boolean,
  *          inspected: boolean, programs: boolean, workload: string, replicas: number, why_not: Record<string, string> }}
  */
 export const page = data();
@@ -112,16 +114,13 @@ export function sideOf({ sides }, name) {
 const TROUBLES = { restart: "killed", resume: "paused", "restart-storage": "without storage" };
 
 /**
- * @param {State} state
  * @param {NodeState} node
  * @returns {string} what is wrong with the node, or ""
  */
-export function troubleOf(state, node) {
-  const trouble = node.undo.map((action) => TROUBLES[action]).find((word) => word !== undefined);
-  if (trouble) return trouble;
-  const member = state.members?.[node.name] ?? "member";
-  if (member !== "member") return member;
-  return node.answers ? "" : "no answer";
+export function troubleOf(node) {
+  const fault = node.undo.map((action) => TROUBLES[action]).find((word) => word !== undefined);
+  const troubles = [fault, node.membership !== "member" && node.membership].filter(Boolean);
+  return troubles.join(", ") || (node.answers ? "" : "no answer");
 }
 
 /**
@@ -137,23 +136,39 @@ export function handicapsOf(node) {
  * @param {State} state
  */
 export function nodesThere(state) {
-  return state.nodes.filter((node) => node.takes_part || !["left", undefined].includes(state.members?.[node.name]));
+  return state.nodes.filter((node) => node.takes_part);
 }
 
+const RECONNECT_MILLISECONDS = 1000;
+
+/** What a page says while it is not connected. */
+export const DISCONNECTED = "The harness has ended or does not answer. This page reconnects when it is back at this address.";
+
 /**
- * @param {(state: State, ranges: Ranges) => void} show
+ * Follows the harness. If another one answers at this address, as after a restart, the page is loaded anew.
+ * @param {(state: State, ranges: Ranges, past: State[]) => void} show `past` has the last state of each earlier step of a scene
  * @param {(connected: boolean) => void} heard
  */
 export function listen(show, heard) {
   /** @type {Ranges} */
   let ranges = null;
+  /** @type {State[]} */
+  let past = [];
   const source = new EventSource("/events");
+  source.addEventListener("identity", (event) => {
+    if (JSON.parse(event.data) === page.token) return heard(true);
+    source.close();
+    location.reload();
+  });
   source.addEventListener("ring", (event) => (ranges = JSON.parse(event.data)));
-  source.addEventListener("state", (event) => show(JSON.parse(event.data), ranges));
-  source.addEventListener("open", () => heard(true));
-  source.addEventListener("error", () => heard(false));
-  source.addEventListener("end", () => {
+  source.addEventListener("past", (event) => (past = JSON.parse(event.data)));
+  source.addEventListener("state", (event) => show(JSON.parse(event.data), ranges, past));
+  // An EventSource would reconnect by itself after only some kinds of errors.
+  const reconnect = () => {
     source.close();
     heard(false);
-  });
+    setTimeout(listen, RECONNECT_MILLISECONDS, show, heard);
+  };
+  source.addEventListener("error", reconnect);
+  source.addEventListener("end", reconnect);
 }

@@ -1,9 +1,10 @@
-// The dashboard's table of nodes. Each row shows a node's state, its statistics, and buttons that begin and end its
-// faults.
-import { act, cutOff, handicapsOf, nodesThere, page, sideOf, troubleOf } from "live_cluster";
+// The dashboard's table of nodes. Each row has buttons that begin and end a node's faults, and then its state and its
+// statistics. The buttons come first and have a fixed width, so that no text can move them.
+import { act, cutOff, handicapsOf, page, sideOf, troubleOf } from "live_cluster";
 import { h, withCommas } from "dom";
 import { write } from "live";
 import { colourOf } from "pie";
+import { actionButton } from "refusal";
 import { sideNumber, sideLook } from "sides";
 
 /** @typedef {import("live_cluster").State} State */
@@ -19,14 +20,13 @@ const FIGURES = page.inspected ? ["share", "items", "hints", "requests/s", "epoc
  */
 function figuresOf(state, node) {
   const share = state.shares?.[node.name];
-  const newest = Math.max(...state.nodes.map((other) => other.table ?? 0));
   const count = (/** @type {number | undefined} */ number) => (number === undefined ? "" : withCommas(number));
   return [
-    share === undefined ? "" : `${share.toFixed(1)} %`,
+    share === undefined || !node.takes_part ? "" : `${share.toFixed(1)} %`,
     count(node.items),
     count(node.hints),
     count(node.requests === undefined ? undefined : node.requests + (node.served ?? 0)),
-    node.table === undefined ? "" : node.table < newest ? `${node.table}, behind` : `${node.table}`,
+    count(node.table),
   ];
 }
 
@@ -65,23 +65,24 @@ function choicesFor(state, node) {
 /**
  * @param {string} name
  * @param {number} place the node's position among all nodes
- * @param {(doing: Promise<string>) => void} say shows the result of a button
  */
-function makeRow(name, place, say) {
+function makeRow(name, place) {
   const [state, side] = [h("span"), h("span")];
   const figures = FIGURES.map(() => h("td", { class: "number" }));
   const actions = h("td", { class: "actions" });
   const title = h("th", { scope: "row" }, h("span", { class: "swatch", style: `background: ${colourOf(place)}` }), name);
-  const row = h("tr", {}, title, h("td", {}, state, side), page.playground && actions, ...figures);
+  const row = h("tr", {}, title, page.playground && actions, h("td", { class: "state" }, state, side), ...figures);
   /** @type {Choice[]} */
   let choices = [];
   /** @param {State} now @param {NodeState} node */
   const show = (now, node) => {
-    const trouble = troubleOf(now, node);
+    const trouble = troubleOf(node);
     const cut = cutOff(now).includes(name);
     const health = trouble ? `✗ ${trouble}${cut ? ", cut off" : ""}` : cut ? "≠ cut off" : "✓ up";
-    write(state, [health, ...handicapsOf(node)].join(", "));
-    state.className = trouble || cut ? "bad" : "good";
+    write(state, node.takes_part ? [health, ...handicapsOf(node)].join(", ") : "not in the cluster");
+    state.title = state.textContent ?? ""; // a long state is cut off
+    state.className = !node.takes_part ? "faint" : trouble || cut ? "bad" : "good";
+    row.className = node.takes_part ? "" : "vacant";
     const itsSide = sideOf(now, name);
     write(side, itsSide < 0 ? "" : `side ${sideNumber(itsSide)}`);
     side.className = `side ${sideLook(itsSide)}`;
@@ -91,8 +92,7 @@ function makeRow(name, place, say) {
     if (!page.playground) return;
     choices = choicesFor(now, node);
     choices.forEach(([word], i) => {
-      const button = actions.children[i] ?? h("button", { type: "button", onclick: () => say(choices[i][1]()) });
-      if (!button.isConnected) actions.append(button);
+      const button = actions.children[i] ?? actions.appendChild(actionButton(word, () => choices[i][1]()));
       write(button, word);
       button.setAttribute("aria-label", `${word} ${name}`);
     });
@@ -100,15 +100,14 @@ function makeRow(name, place, say) {
   return { row, show };
 }
 
-/** @param {(doing: Promise<string>) => void} say */
-export function nodesTable(say) {
+export function nodesTable() {
   const body = h("tbody");
-  const words = page.playground ? ["node", "state", "do"] : ["node", "state"];
+  const words = page.playground ? ["node", "do", "state"] : ["node", "state"];
   const heads = words.map((word) => h("th", { scope: "col" }, word));
   const figures = FIGURES.map((figure) => h("th", { scope: "col", class: "number" }, figure));
   const head = h("tr", {}, ...heads, ...figures);
-  /** @type {Map<string, ReturnType<typeof makeRow>>} */
-  const rows = new Map();
+  /** @type {ReturnType<typeof makeRow>[]} */
+  const rows = [];
   return {
     place: h(
       "div",
@@ -117,19 +116,15 @@ export function nodesTable(say) {
     ),
     /** @param {State} state */
     show(state) {
-      const there = new Set(nodesThere(state));
-      state.nodes.forEach((node, place) => {
-        let row = rows.get(node.name);
-        if (!there.has(node)) {
-          row?.row.remove();
-          return rows.delete(node.name);
+      // A node that has left keeps its row while others follow it, or their buttons would move up.
+      const shown = state.nodes.slice(0, state.nodes.findLastIndex((node) => node.takes_part) + 1);
+      for (const { row } of rows.splice(shown.length)) row.remove();
+      shown.forEach((node, place) => {
+        if (place === rows.length) {
+          rows.push(makeRow(node.name, place));
+          body.append(rows[place].row);
         }
-        if (!row) {
-          row = makeRow(node.name, place, say);
-          rows.set(node.name, row);
-          body.append(row.row);
-        }
-        row.show(state, node);
+        rows[place].show(state, node);
       });
     },
   };

@@ -109,7 +109,7 @@ export function ringView(ring) {
     viewBox: "-112 -112 224 224",
     class: "pie",
     role: "img",
-    "aria-label": `The ring. ${ring.nodes.map(words).join("; ")}`,
+    "aria-label": `The ring. ${ring.nodes.filter((node) => node.share > 0).map(words).join("; ")}`,
   });
   const lookOf = (/** @type {RingNode} */ node) => ({
     fill: colourOf(ring.nodes.indexOf(node)),

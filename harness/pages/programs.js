@@ -4,6 +4,7 @@ import { h } from "dom";
 import { shownIn, write } from "live";
 import { act, cutOff, page, post, troubleOf } from "live_cluster";
 import { statesView } from "node_states";
+import { actionButton } from "refusal";
 
 /**
  * What the server sends (harness/browser/dashboard/programs.cc).
@@ -55,19 +56,19 @@ export function statesPart() {
   return {
     place,
     show(state, { states }) {
-      const troubles = state.nodes.map((node) => troubleOf(state, node) || (cutOff(state).includes(node.name) ? "cut off" : ""));
+      const troubles = state.nodes.map((node) => troubleOf(node) || (cutOff(state).includes(node.name) ? "cut off" : ""));
       show(namesIn(state).map((name, i) => ({ name, fields: states[name], trouble: troubles[i] })));
     },
   };
 }
 
-/** @param {(doing: Promise<string>) => void} say @returns {Part} */
-export function linksPart(say) {
+/** @returns {Part} */
+export function linksPart() {
   const place = h("p", { class: "links" }, "Cut one link: ");
   /** @param {string[]} ends */
   const toggle = (ends) => {
-    const button = h("button", { type: "button" }, ends.join("–"));
-    button.addEventListener("click", () => say(act(button.ariaPressed === "true" ? "restore-link" : "cut-link", ends)));
+    /** @type {HTMLElement} */
+    const button = actionButton(ends.join("–"), () => act(button.ariaPressed === "true" ? "restore-link" : "cut-link", ends));
     return place.appendChild(button);
   };
   return {

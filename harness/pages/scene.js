@@ -3,7 +3,7 @@
 import { copiesView } from "copies";
 import { h } from "dom";
 import { shownIn, write } from "live";
-import { listen, page, post } from "live_cluster";
+import { DISCONNECTED, listen, page, post } from "live_cluster";
 
 /**
  * @typedef {{ verb: string, value: string, node: string, answer: import("try_value").Told }} Asked
@@ -16,8 +16,8 @@ const FORWARD = [" ", "ArrowRight", "ArrowDown", "PageDown"];
 const BACK = ["ArrowLeft", "ArrowUp", "PageUp"];
 const SHOWN_REQUESTS = 2;
 
-/** @type {State[]} for each step that this page has shown: the cluster's last state */
-const states = [];
+/** @type {State[]} as the harness reports them: how each earlier step ended, and then the live cluster */
+let states = [];
 /** @type {number | undefined} an earlier step that is shown instead of the live cluster */
 let past;
 let connected = true;
@@ -45,7 +45,7 @@ const hint = h("span", { role: "status" });
 
 /** @param {Scene} scene */
 function hintFor({ step, steps, ended }) {
-  if (past !== undefined) return "An earlier step";
+  if (past !== undefined) return "An earlier step. Press space";
   if (!ended) return "Working…";
   return step + 1 === steps ? "The end" : "Press space";
 }
@@ -57,31 +57,33 @@ function show() {
   write(progress, `${state.scene.step + 1} / ${state.scene.steps}`);
   write(key, `key ${state.copies?.key}`);
   write(hint, hintFor(state.scene));
-  write(problem, connected ? state.scene.problem : "The harness has ended or does not answer.");
+  write(problem, connected ? state.scene.problem : DISCONNECTED);
   copies.show(state);
   showRequests(state.scene.requests);
 }
 
 function forward() {
   const live = states.length - 1;
-  if (past === undefined) return void post("/next", { step: String(live) }).catch(() => show());
-  const later = states.findIndex((state, step) => state && step > (past ?? live));
-  past = later === live ? undefined : later;
+  if (past === undefined) return void post("/next", { step: String(states[live]?.scene?.step ?? 0) }).catch(() => show());
+  past = past + 1 < live ? past + 1 : undefined;
   show();
 }
 
 function back() {
-  const earlier = states.findLastIndex((state, step) => state && step < (past ?? states.length - 1));
+  const earlier = (past ?? states.length - 1) - 1;
   if (earlier >= 0) past = earlier;
   show();
 }
 
+// Space goes forward even while a button has the focus. Enter presses that button.
 document.addEventListener("keydown", (event) => {
   const move = FORWARD.includes(event.key) ? forward : BACK.includes(event.key) ? back : undefined;
-  const pressesButton = event.key === " " && event.target instanceof HTMLButtonElement;
-  if (!move || pressesButton || event.repeat || event.altKey || event.ctrlKey || event.metaKey) return;
+  if (!move || event.altKey || event.ctrlKey || event.metaKey) return;
   event.preventDefault();
-  move();
+  if (!event.repeat) move();
+});
+document.addEventListener("keyup", (event) => {
+  if (event.key === " ") event.preventDefault(); // some browsers press a button only now
 });
 
 document.querySelector("main")?.append(
@@ -100,8 +102,8 @@ document.querySelector("main")?.append(
   ),
 );
 listen(
-  (state) => {
-    if (state.scene) states[state.scene.step] = state;
+  (state, _, earlier) => {
+    states = [...earlier, state];
     show();
   },
   (isConnected) => {

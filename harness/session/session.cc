@@ -113,6 +113,11 @@ Session::Status Session::set_up(Options options) {
 
   if (!listener) return {};
   assert(!settings_.sim && "virtual time lacks Feature::kDashboard");
+  const auto about = [this](int nodes) {
+    RunSettings resized = settings_;
+    resized.nodes = nodes;
+    return cluster_text(resized, system_);
+  };
   dashboard_ = std::make_unique<Dashboard>(
       Dashboard::Cluster{.loop = environment.loop,
                          .sockets = real_loop_,
@@ -123,7 +128,7 @@ Session::Status Session::set_up(Options options) {
                          .hosts = environment.hosts.hosts(),
                          .phases = *phases_,
                          .title = options.title.empty() ? title_of(settings_) : options.title,
-                         .about = cluster_text(settings_, system_),
+                         .about = about,
                          .why_whole = environment.hosts.why_not(nemesis::FaultEvent::Action::kPartition),
                          .workload = settings_.workload,
                          .replicas = settings_.cluster.replicas,

@@ -37,8 +37,9 @@ class Inspector {
   virtual Request ranges_request() const = 0;
   virtual std::expected<checkers::Value, std::string> ranges(const Reply& reply) const = 0;
 
-  // What the dashboard's user asks of a key. The last three verbs are for carts.
-  enum class Verb { kGet, kPut, kAdd, kRemove, kList };
+  // What the dashboard's user asks of a key. kAdd, kRemove and kList are for carts. The verbs after them read a set, a
+  // counter and a linearizable register.
+  enum class Verb { kGet, kPut, kAdd, kRemove, kList, kMembers, kTotal, kGetLinear };
   struct Order {
     Verb verb = Verb::kGet;
     std::string key;
@@ -48,8 +49,11 @@ class Inspector {
   // The requests that carry out `order`. They are sent one after the other, after the connection's setup commands.
   virtual std::vector<Request> requests(const Order& order) const = 0;
   // Turns their replies into a map with these entries: values (for a read), context, coordinator, acks, slot, and homes
-  // (the key's preference list). After a failure the map has `error` and whatever else is known.
+  // (the key's preference list). A read of anything but plain values has `kind`: cart, set, counter or register. After
+  // a failure the map has `error` and whatever else is known.
   virtual checkers::Value answer(Verb verb, const std::vector<Reply>& replies) const = 0;
+  // If a read was refused because the key holds another kind of data, returns the read to try next.
+  virtual std::optional<Verb> other_read(Verb verb, const std::vector<Reply>& replies) const = 0;
 
   // The next request that finds out what a node holds for `key`, or nothing if `replies` are enough. These requests
   // have no side effects.

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { accessible, close, open } from "./browser.js";
+import { accessible, close, open, screenshot } from "./browser.js";
 import { start } from "./program.js";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -39,6 +39,49 @@ async function opinion(page, by, of, opinion) {
 /** @param {Page} page @param {string} name */
 async function press(page, name) {
   await page.getByRole("button", { name, exact: true }).click();
+}
+
+/** Fills in the form. @param {Page} page @param {string} node @param {string} key @param {string} [value] */
+async function enter(page, node, key, value = "") {
+  await page.getByLabel(/^through/).selectOption(node);
+  await page.getByLabel("key", { exact: true }).fill(key);
+  await page.getByLabel("value", { exact: true }).fill(value);
+}
+
+/** Puts a value, and waits for the answer. @param {Page} page @param {string} node @param {string} key @param {string} value */
+async function put(page, node, key, value) {
+  await enter(page, node, key, value);
+  await Promise.all([page.waitForResponse("**/try"), press(page, "Put")]);
+  await page.getByText(`✓ put ${key}`).waitFor();
+}
+
+/** Waits until every node sees every other as up. @param {Page} page */
+async function settled(page) {
+  await page.getByText("✓ no fault in force").waitFor();
+  await page.waitForFunction(() => document.querySelector(".opinions tbody") && !document.querySelector(".opinions tbody td:not(.good)"));
+}
+
+/** The nodes whose cards match `selector`, once three are marked as replicas. @param {Page} page @param {string} selector */
+async function cards(page, selector) {
+  await page.locator(".copy.replica").nth(2).waitFor();
+  return page.locator(`${selector} .name b`).allTextContents();
+}
+
+/** Opens the dashboard of a cluster that the test may change for good. @param {number} nodes @param {(page: Page) => Promise<void>} look */
+async function withOwnCluster(nodes, look) {
+  const own = await start(["up", "--nodes", String(nodes), "--listen", "127.0.0.1:0"]);
+  try {
+    await open(own.url, (page) => settled(page).then(() => look(page)));
+  } finally {
+    assert.equal(await own.stop(), 0);
+  }
+}
+
+/** Where each button of the nodes and of the form is. @param {Page} page */
+function places(page) {
+  return page
+    .locator(".buttons button, .actions button, .try button")
+    .evaluateAll((buttons) => buttons.map((button) => JSON.stringify(button.getBoundingClientRect())));
 }
 
 test("a node that is cut off is down in the others' opinion, until it is back", async () => {
@@ -76,15 +119,6 @@ test("a node is killed and comes back, by keyboard", async () => {
 
 test("both sides of a cut take writes, and their values are siblings", async () => {
   await open(cluster.url, async (page) => {
-    /** @param {string} node @param {string} value */
-    const put = async (node, value) => {
-      await page.getByLabel("through").selectOption(node);
-      await page.getByLabel("key", { exact: true }).fill("note");
-      await page.getByLabel("value", { exact: true }).fill(value);
-      await press(page, "Put");
-      await page.getByText("✓ put note").waitFor();
-      await page.getByRole("definition").filter({ hasText: node }).first().waitFor();
-    };
     const buttons = page.getByRole("button", { name: /^Cut off n[12]$/ });
     await buttons.nth(1).waitFor();
     // Clicks the second button before the page learns the result of the first.
@@ -92,20 +126,101 @@ test("both sides of a cut take writes, and their values are siblings", async () 
     await opinion(page, "n1", "n3", "down");
     await opinion(page, "n3", "n1", "down");
     await opinion(page, "n1", "n2", "up");
-    await page.getByLabel("Put replaces").uncheck();
-    await put("n1", "<b>left</b>");
-    await put("n3", "right");
+    await put(page, "n1", "note", "<b>left</b>");
+    await put(page, "n3", "note", "right");
     await page.getByRole("group", { name: /^n[12] holds/ }).getByText("<b>left</b>").first().waitFor();
     await page.getByRole("group", { name: /^n[345] holds/ }).getByText("right").first().waitFor();
     await page.getByText(/^hint for n\d$/).first().waitFor();
-    if (process.env.SCREENSHOTS) await page.screenshot({ path: join(process.env.SCREENSHOTS, "dashboard.png") });
-    const form = await page.locator(".try").boundingBox();
-    assert.ok(form && form.y + form.height <= 720, "the buttons, the copies and the form fit on a projector's screen");
+    await screenshot(page, "dashboard-partition");
+    const copies = await page.locator(".copies").boundingBox();
+    assert.ok(copies && copies.y + copies.height <= 720, "the buttons, the form and the copies fit on a projector's screen");
     await press(page, "Undo all faults");
     await page.getByText("1 key has several values").waitFor();
     await page.getByRole("button", { name: "note", exact: true }).click();
     await page.getByText("2 siblings: they were written concurrently").waitFor();
     assert.deepEqual((await page.locator(".values code").allTextContents()).sort(), ["<b>left</b>", "right"]);
+    await screenshot(page, "dashboard-siblings");
+    await put(page, "n3", "note", "both");
+    await page.getByText(/it replaces “(right” and “<b>left<.b>|<b>left<.b>” and “right)”/).waitFor();
+    await page.getByText("No key has several values").waitFor();
+  });
+});
+
+test("buttons keep their places, whatever happens to the nodes", async () => {
+  await open(cluster.url, async (page) => {
+    await settled(page);
+    const before = await places(page);
+    const steps = [["Cut off n2", "cut off"], ["Pause n2", "paused"], ["Kill n2", "killed"]];
+    if (!(await whyNot(page, "slow-links"))) steps.unshift(["Slow down n2", "slow links"]);
+    for (const [button, state] of steps) {
+      await press(page, button);
+      await row(page, "n2").locator("span", { hasText: state }).waitFor();
+      assert.deepEqual(await places(page), before, `after ${button}`);
+    }
+    await screenshot(page, "dashboard-places");
+    await press(page, "Undo all faults");
+    await settled(page);
+  });
+});
+
+test("a killed node cannot be paused, and runs after its restart", async () => {
+  await open(cluster.url, async (page) => {
+    await press(page, "Kill n4");
+    await row(page, "n4").getByText("✗ killed").waitFor();
+    await Promise.all([page.waitForResponse("**/act"), press(page, "Pause n4")]);
+    await press(page, "Restart n4");
+    await row(page, "n4").getByText("✓ up").waitFor();
+    await settled(page);
+    await screenshot(page, "dashboard-restarted");
+  });
+});
+
+test("a stand-in that holds nothing is not said to hold a hint", async () => {
+  await open(cluster.url, async (page) => {
+    await settled(page);
+    await enter(page, "n1", "absent");
+    await page.getByRole("heading", { name: "holds for absent" }).waitFor();
+    const others = await cards(page, ".copy:not(.replica)");
+    const replicas = await cards(page, ".copy.replica");
+    for (const node of others) await press(page, `Cut off ${node}`);
+    for (const by of others) for (const of of replicas) await opinion(page, by, of, "down");
+    await opinion(page, others[0], others[1], "up");
+    await enter(page, others[0], "absent");
+    await press(page, "Get");
+    await page.getByText(`${others[0]} (stand-in)`).waitFor();
+    assert.doesNotMatch(await page.locator(".try").innerText(), /hint/);
+    await screenshot(page, "dashboard-stand-in");
+    await press(page, "Undo all faults");
+    await settled(page);
+  });
+});
+
+test("Enter in the value field puts, under any key, and Get reads every kind of data", async () => {
+  await open(cluster.url, async (page) => {
+    await settled(page);
+    for (const key of ["constructor", "__proto__"]) {
+      await enter(page, "n1", key, "built");
+      await page.getByLabel("value", { exact: true }).press("Enter");
+      await page.getByText(`✓ put ${key}`).waitFor();
+      await page.getByLabel("key", { exact: true }).press("Enter");
+      await page.getByText(`✓ got ${key}`).waitFor();
+      assert.deepEqual(await page.locator(".values code").allTextContents(), ["built"]);
+    }
+    const port = await portOf(page, "n1");
+    for (const [kind, writes, shown] of /** @type {[string, string[], string[]][]} */ ([
+      ["set", ["SADD my-set a", "SADD my-set b"], ["a", "b"]],
+      ["counter", ["INCRBY my-counter 7"], ["7"]],
+      ["register", ["SET my-register free MODE lin"], ["free"]],
+      ["cart", ["CART.ADD my-cart eggs 6", "CART.ADD my-cart milk 1"], ["6 × eggs", "milk"]],
+    ])) {
+      for (const write of writes) execFileSync("redis-cli", ["-p", port, ...write.split(" ")]);
+      await enter(page, "n1", `my-${kind}`);
+      await press(page, "Get");
+      await page.getByText(`✓ got the ${kind} my-${kind}`).waitFor();
+      assert.deepEqual(await page.locator(".values code").allTextContents(), shown);
+      assert.doesNotMatch(await page.locator(".try [role=status]").innerText(), /sibling/);
+    }
+    await screenshot(page, "dashboard-cart");
   });
 });
 
@@ -178,15 +293,64 @@ test("a store without siblings gets no words of Dynamo, and --rate starts its lo
   }
 });
 
-test("a node joins and leaves", async () => {
-  await open(cluster.url, async (page) => {
+test("a node joins during a partition and leaves, and its label changes only forwards", () =>
+  withOwnCluster(3, async (page) => {
+    const labels = await page.evaluateHandle(() => {
+      const seen = ["none"];
+      new MutationObserver(() => {
+        const label = document.querySelector(".nodes tr:nth-child(4) .state span")?.textContent ?? "none";
+        if (label !== seen.at(-1)) seen.push(label);
+      }).observe(document.body, { subtree: true, childList: true });
+      return seen;
+    });
+    await press(page, "Cut off n2");
     await press(page, "Add a node");
-    await opinion(page, "n1", "n6", "up");
-    await row(page, "n6").getByText("✓ up").waitFor();
-    await press(page, "Remove n6");
-    await row(page, "n6").waitFor({ state: "detached" });
-  });
-});
+    await row(page, "n4").getByText("side 1").waitFor();
+    assert.equal(await page.locator(".wall").count(), 1);
+    await screenshot(page, "dashboard-joining");
+    await press(page, "Reconnect n2");
+    await row(page, "n4").getByText("✓ up").waitFor();
+    await page.getByText("4 nodes of dynamo").waitFor();
+    await press(page, "Remove n4");
+    await row(page, "n4").waitFor({ state: "detached" });
+    await page.getByText("3 nodes of dynamo").waitFor();
+    // On a busy machine, a member may miss a poll, and a short change may fall between two reports.
+    const seen = (await labels.jsonValue()).join(" → ");
+    assert.match(seen, /^none → ✗ joining( → (✓ up|✗ no answer))+( → ✗ leaving)? → none$/);
+  }));
+
+test("a removed node takes its faults and its siblings with it, and N members remain", () =>
+  withOwnCluster(4, async (page) => {
+    await put(page, "n1", "greeting", "hello");
+    await put(page, "n2", "greeting", "hi");
+    const [victim] = await cards(page, ".copy.replica");
+    const [other, last] = ["n1", "n2", "n3", "n4"].filter((node) => node !== victim);
+    await page.getByRole("group", { name: `${victim} holds` }).getByText("2 siblings").waitFor();
+    await page.getByText("1 key has several values").waitFor();
+    const before = await places(page);
+    await press(page, `Cut off ${victim}`);
+    await press(page, `Kill ${victim}`);
+    await row(page, victim).getByText("✗ killed").waitFor();
+    await press(page, `Remove ${victim}`);
+    await page.getByText("3 nodes of dynamo").waitFor();
+    await settled(page);
+    assert.equal(await page.locator(".wall").count(), 0);
+    await enter(page, other, "greeting");
+    await press(page, "Get");
+    await page.getByText("2 siblings: they were").waitFor();
+    await put(page, other, "greeting", "hey");
+    await page.getByText("No key has several values").waitFor();
+
+    await press(page, `Remove ${last}`);
+    const refusal = page.getByText(`✗ ${last} cannot be removed, because N=3 members must remain`);
+    await refusal.waitFor();
+    const [bubble, button] = [await refusal.boundingBox(), await page.getByRole("button", { name: `Remove ${last}` }).boundingBox()];
+    assert.ok(bubble && button && Math.abs(bubble.x - button.x - button.width) < 20, "the refusal is right of the button");
+    assert.ok(bubble.y < button.y + button.height && button.y < bubble.y + bubble.height, "and at its height");
+    assert.deepEqual(await places(page), before);
+    await accessible(page);
+    await screenshot(page, "dashboard-refusal");
+  }));
 
 test("another site can neither see nor change it", async () => {
   const answer = await fetch(`${cluster.url}act`, { method: "POST", body: new URLSearchParams({ action: "kill", nodes: "n1" }) });

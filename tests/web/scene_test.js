@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { accessible, close, open } from "./browser.js";
+import { accessible, close, open, screenshot } from "./browser.js";
 import { start } from "./program.js";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -71,7 +71,7 @@ async function holdings(page) {
 /** Waits until the step has ended, and the nodes hold this. @param {Page} page @param {string} progress @param {string} held */
 async function reach(page, progress, held) {
   await page.getByText(progress, { exact: true }).waitFor();
-  await page.getByText(/^(Press space|The end|An earlier step)$/).waitFor({ timeout: 60_000 });
+  await page.getByText(/^(Press space|The end|An earlier step. Press space)$/).waitFor({ timeout: 60_000 });
   // A write is acknowledged before it has reached the last replica.
   for (const deadline = Date.now() + 10_000; (await holdings(page)) !== held && Date.now() < deadline; )
     await page.evaluate(() => new Promise(requestAnimationFrame));
@@ -113,7 +113,7 @@ for (const [name, steps] of Object.entries(SCENES)) {
       for (const [i, [held, answer]] of steps.entries()) {
         if (i > 0) await page.keyboard.press(" ");
         await reach(page, `${i + 1} / ${steps.length}`, held);
-        if (process.env.SCREENSHOTS) await page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}-${i + 1}.png`) });
+        await screenshot(page, `${name}-${i + 1}`);
         assert.equal((await page.locator(".requests b").allTextContents()).at(-1), answer, `step ${i + 1}`);
         assert.deepEqual(await unreadable(page), []);
       }
@@ -147,6 +147,50 @@ put rot via n1
     await reach(page, "2 / 2", refused);
     assert.equal(await page.evaluate(async () => (await fetch("/scene.txt")).text()), text);
   });
+});
+
+/** A scene whose steps put these values, on one node. @param {string[]} values */
+function sceneOfPuts(...values) {
+  const file = join(folder, `${values[0]}.txt`);
+  const steps = values.map((value) => `> It is ${value}.\nput ${value} via n1\nget via n1\n`);
+  writeFileSync(file, `cluster nodes=1 replicas=1 read-quorum=1 write-quorum=1\nkey k\n${steps.join("")}`);
+  return file;
+}
+
+test("a reloaded page can go back, and space goes forward after a click on the back button", () =>
+  play(sceneOfPuts("red", "amber", "green"), async (page) => {
+    await reach(page, "1 / 3", "n1 red");
+    await page.keyboard.press(" ");
+    await reach(page, "2 / 3", "n1 amber");
+    await page.keyboard.press(" ");
+    await reach(page, "3 / 3", "n1 green");
+    await page.reload();
+    await reach(page, "3 / 3", "n1 green");
+    await page.getByRole("button", { name: "Back" }).click();
+    await reach(page, "2 / 3", "n1 amber");
+    await screenshot(page, "scene-back");
+    await page.keyboard.press(" ");
+    await reach(page, "3 / 3", "n1 green");
+    await page.keyboard.press("ArrowLeft");
+    await page.keyboard.press("Enter"); // the back button still has the focus
+    await reach(page, "1 / 3", "n1 red");
+  }));
+
+test("an open page follows a restart of the harness", async (t) => {
+  let cluster = await start(["up", "--scene", sceneOfPuts("old"), "--listen", "127.0.0.1:0"]);
+  t.after(() => cluster.stop());
+  const look = async (/** @type {Page} */ page) => {
+    await reach(page, "1 / 1", "n1 old");
+    await cluster.stop();
+    await page.getByText("The harness has ended").waitFor();
+    await screenshot(page, "scene-ended");
+    cluster = await start(["up", "--scene", sceneOfPuts("new", "newer"), "--listen", new URL(cluster.url).host]);
+    await reach(page, "1 / 2", "n1 new");
+    await page.keyboard.press(" ");
+    await reach(page, "2 / 2", "n1 newer");
+    await screenshot(page, "scene-restarted");
+  };
+  await open(cluster.url, look, PROJECTOR);
 });
 
 test("a mistake in a scene is refused with its line, before the lecture", async () => {

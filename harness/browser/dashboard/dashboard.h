@@ -1,14 +1,14 @@
 // Serves the page that shows a running cluster: the ring, each node's view of the others, the nodes' data, and the
 // active faults. The page learns of a change within half a second. While no page is open, the nodes are not polled.
 //
-// Under `harness up`, the page has buttons that inject faults (harness/run/injection/faults.h), a form to read and
+// Under `harness up`, the page has buttons that inject faults (controls.h), a form to read and
 // write values, and each node's copy of a key. With a scene it shows only that. During a test run it has neither, so
 // that it cannot disturb the test. Only the schedule may inject faults there, and even a read could trigger read
 // repair.
 #pragma once
 
 #include <deque>
-#include <map>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -16,6 +16,8 @@
 #include <vector>
 
 #include "harness/base/event_loop.h"
+#include "harness/browser/dashboard/controls.h"
+#include "harness/browser/dashboard/lineup.h"
 #include "harness/browser/dashboard/scene.h"
 #include "harness/browser/dashboard/watch.h"
 #include "harness/browser/http/server.h"
@@ -42,8 +44,9 @@ class Dashboard {
     HostsWorker& worker;
     std::vector<Host> hosts;
     Phases& phases;
-    std::string title;      // the page's heading, such as "cart under partition"
-    std::string about;      // describes the cluster: "5 nodes of dynamo, N=3 …"
+    std::string title;  // the page's heading, such as "cart under partition"
+    // Describes the cluster when it has this many nodes: "5 nodes of dynamo, N=3 …"
+    std::function<std::string(int nodes)> about;
     std::string why_whole;  // why this cluster does not support network partitions; empty if it does
     std::string workload;
     int replicas = 0;  // of each key
@@ -71,17 +74,16 @@ class Dashboard {
   void poll_sockets();
   void stop_polling();
   void publish();
-  std::string snapshot() const;
+  void follow_members();
+  checkers::Value snapshot() const;
+  checkers::List sides() const;
   checkers::Map node(const Host& host) const;
-  void act(const http::Request& request, const http::Server::Reply& reply);
-  std::expected<nemesis::FaultEvent, std::string> fault_of(const http::Request& request) const;
-  nemesis::FaultEvent cut(const std::vector<std::string>& nodes, bool off) const;
-  http::Answer switch_link(const std::vector<std::string>& ends, bool off);
-  http::Answer switch_slow_links(const std::string& node, bool slow);
-  http::Answer switch_load(bool on);
-  void add_node(const http::Server::Reply& reply);
+  http::Answer act(const http::Request& request);
+  void switch_load(bool on);
+  void next_scene_step(size_t shown);
   void try_value(const http::Request& request, const http::Server::Reply& reply);
   void send(const std::string& node, const Inspector::Order& order, std::function<void(const checkers::Value&)> done);
+  void conclude(Try& attempt, const std::string& why_unanswered);
   void next_step(const std::shared_ptr<Try>& attempt);
 
   const Cluster cluster_;
@@ -89,10 +91,12 @@ class Dashboard {
   Timer poll_timer_;
   std::unique_ptr<ProgramWatch> programs_;
   http::Server server_;
+  Lineup lineup_;
+  Controls controls_;
   Watch watch_;
-  std::unique_ptr<KeyWatch> key_watch_;         // null unless the user can read and write
-  std::unique_ptr<ScenePlayer> player_;         // null without a scene
-  std::map<std::string, std::string> why_not_;  // by action: why these hosts cannot do it, if it needs preparation
+  std::unique_ptr<KeyWatch> key_watch_;  // null unless the user can read and write
+  std::unique_ptr<ScenePlayer> player_;  // null without a scene
+  checkers::List past_steps_;            // the last snapshot of each earlier step of the scene
   Timer timer_;
   bool resting_ = false;
   Progress::State state_;
@@ -100,9 +104,8 @@ class Dashboard {
   SteadyClock::time_point began_;
   std::string shown_ranges_;
   std::set<std::shared_ptr<Try>> tries_;
-  std::set<std::pair<std::string, std::string>> cut_links_;  // one by one, beside the nodes that are cut off
-  std::set<std::string> slow_;                               // the nodes whose links are slow
-  std::set<std::string> cleared_;                            // hosts whose disk is being wiped for a new node
+  int described_nodes_ = -1;
+  std::string about_;  // Cluster::about for so many nodes
 };
 
 }  // namespace harness

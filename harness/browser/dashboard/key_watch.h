@@ -7,6 +7,7 @@
 
 #include "checkers/value.h"
 #include "harness/browser/dashboard/poller.h"
+#include "harness/browser/dashboard/watch.h"
 #include "harness/systems/inspector.h"
 
 namespace harness {
@@ -14,7 +15,8 @@ namespace harness {
 class KeyWatch {
  public:
   // `replicas` is N, the number of copies of each key.
-  KeyWatch(Loop& loop, Connector& connector, const Inspector& inspector, const std::vector<Host>& hosts, int replicas);
+  KeyWatch(Loop& loop, Connector& connector, const Inspector& inspector, const std::vector<Host>& hosts,
+           const Watch& watch, int replicas);
 
   void choose(const std::string& key);
   void begin();  // starts polling, if there is a key
@@ -35,12 +37,14 @@ class KeyWatch {
   using Look = Poller<Known>::Look;
   void ask(Look& look);
   void pause(Look& look);
+  // The key's replicas according to the best informed node. Nodes disagree while the members change.
+  checkers::List homes() const;
 
   const Inspector& inspector_;
+  const Watch& watch_;
   const size_t replicas_;
   std::string key_;
   Poller<Known> poller_;
-  checkers::List homes_;  // the key's replicas, according to the latest answer
 };
 
 }  // namespace harness

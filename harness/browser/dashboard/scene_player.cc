@@ -51,12 +51,13 @@ ScenePlayer::ScenePlayer(Scene scene, Stage stage) : scene_(std::move(scene)), s
   stage_.key_watch.choose(scene_.key);
 }
 
-void ScenePlayer::next(size_t shown) {
-  if (shown != step_ || state_ != State::kEnded || step_ + 1 == scene_.steps.size()) return;
+bool ScenePlayer::next(size_t shown) {
+  if (shown != step_ || state_ != State::kEnded || step_ + 1 == scene_.steps.size()) return false;
   ++step_;
   requests_.clear();
   problem_.clear();
   begin_line(0);
+  return true;
 }
 
 void ScenePlayer::begin_line(size_t line) {

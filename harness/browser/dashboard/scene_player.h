@@ -35,8 +35,8 @@ class ScenePlayer {
 
   const Scene& scene() const { return scene_; }
   // Begins the step after `shown`. Does nothing unless `shown` is the current step and has ended, so that a second page
-  // or a key that bounces skips none.
-  void next(size_t shown);
+  // or a key that bounces skips none. Returns whether it has begun one.
+  bool next(size_t shown);
   void advance();                    // call it regularly while the nodes are polled
   checkers::Value snapshot() const;  // harness/pages/scene.js describes it
 

@@ -7,15 +7,21 @@
 namespace harness {
 
 Watch::Watch(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts,
-             std::chrono::milliseconds ping_timeout)
+             const Lineup& lineup, std::chrono::milliseconds ping_timeout)
     : loop_(loop),
       system_(system),
+      lineup_(lineup),
       inspector_(system.traits().inspector),
       timeout_(inspector_ == nullptr ? ping_timeout : kPollTimeout),
       requests_(inspector_ == nullptr ? std::vector<Request>{system.ping().request} : inspector_->report_requests()),
       poller_(loop, connector, hosts, [this](Look& look) { ask(look); }) {}
 
 void Watch::ask(Look& look) {
+  if (!is_watched(look.node)) {
+    static_cast<Known&>(look) = Known();
+    look.seen.asked = true;
+    return look.pause();
+  }
   look.connection->send(requests_[look.replies.size()], timeout_,
                         [this, &look](const Connection::Outcome& outcome) { told(look, outcome); });
 }
@@ -37,16 +43,15 @@ void Watch::told(Look& look, const Connection::Outcome& outcome) {
 }
 
 void Watch::ask_for_ranges(Look& look, int64_t table) {
-  table_ = table;
-  look.connection->send(inspector_->ranges_request(), kPollTimeout, [this, &look](const Connection::Outcome& outcome) {
-    auto ranges = outcome.answered ? inspector_->ranges(outcome.reply) : std::unexpected(outcome.why);
-    if (ranges) {
-      ranges_ = std::move(*ranges);
-    } else {
-      table_ = -1;  // forget the routing table's epoch, so that the next poll asks for its ranges again
-    }
-    look.pause();
-  });
+  look.connection->send(
+      inspector_->ranges_request(), kPollTimeout, [this, &look, table](const Connection::Outcome& outcome) {
+        auto ranges = outcome.answered ? inspector_->ranges(outcome.reply) : std::unexpected(outcome.why);
+        if (ranges && table > table_) {
+          ranges_ = std::move(*ranges);
+          table_ = table;
+        }
+        look.pause();
+      });
 }
 
 void Watch::ask_for_page(Look& look) {
@@ -75,9 +80,25 @@ bool Watch::has_looked() const {
   return std::ranges::all_of(poller_.looks(), [](const auto& look) { return look.second->seen.asked; });
 }
 
+bool Watch::is_better_informed(const std::string& one, const std::string& other) const {
+  const auto rank = [](const Seen& each) {
+    return std::pair(each.report.is_null() ? int64_t{-1} : each.report["table"].integer(), each.answers);
+  };
+  return rank(seen(one)) > rank(seen(other));
+}
+
+const checkers::Value& Watch::newest_report() const {
+  const std::string* best = &poller_.looks().begin()->first;
+  for (const auto& [node, look] : poller_.looks()) {
+    if (is_better_informed(node, *best)) best = &node;
+  }
+  return seen(*best).report;
+}
+
 checkers::Map Watch::siblings() const {
   std::map<std::string, int64_t> most;
   for (const auto& [node, look] : poller_.looks()) {
+    if (!look->seen.answers) continue;
     for (const auto& [key, values] : look->siblings) most[key] = std::max(most[key], values);
   }
   return checkers::Map(most.begin(), most.end());

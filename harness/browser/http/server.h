@@ -73,7 +73,7 @@ class Server {
   void stream(const std::string& path) { stream_ = path; }
   void publish(const std::string& kind, const std::string& json);
   size_t listeners() const { return streams_.size(); }
-  // Sends the event "end", so that pages do not reconnect. Nothing may be published afterwards.
+  // Sends the event "end", and ends the streams in good order. Nothing may be published afterwards.
   void say_goodbye();
   bool sent() const;  // true if all published events have left this process
 

@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
 
 #include "checkers/formats/syntax/json.h"
 #include "harness/base/comma_list.h"
 #include "harness/base/printable.h"
+#include "harness/systems/definite_errors.h"
 #include "harness/systems/dynamo/dynamo_reply.h"
 
 namespace harness {
@@ -164,6 +166,16 @@ class DynamoInspector : public Inspector {
     return told;
   }
 
+  std::optional<Verb> other_read(Verb verb, const std::vector<Reply>& replies) const override {
+    static constexpr std::array kReads = {Verb::kGet, Verb::kList, Verb::kMembers, Verb::kTotal, Verb::kGetLinear};
+    if (replies[0].kind != Reply::Kind::kError || !names_redis_error({"WRONGTYPE"}, replies[0].text))
+      return std::nullopt;
+    for (size_t i = 1; i < kReads.size(); ++i) {
+      if (kReads[i - 1] == verb) return kReads[i];
+    }
+    return std::nullopt;
+  }
+
   // A dump has the hints after the records, from the cursor "h" on.
   std::optional<Request> next_look(const std::string& key, const std::vector<Reply>& replies) const override {
     if (replies.empty()) return Request{"DEBUG", "RECORD", key};
@@ -197,6 +209,9 @@ class DynamoInspector : public Inspector {
     if (verb == Verb::kAdd) return {"CART.ADD", key, value, "1"};
     if (verb == Verb::kRemove) return {"CART.REMOVE", key, value};
     if (verb == Verb::kList) return {"CART.GET", key};
+    if (verb == Verb::kMembers) return {"SMEMBERS", key};
+    if (verb == Verb::kTotal) return {"COUNTER.GET", key};
+    if (verb == Verb::kGetLinear) return {"GET", key, "MODE", "lin"};
     return context.empty() ? Request{"VPUT", key, value} : Request{"VPUT", key, value, "CTX", context};
   }
 
@@ -207,14 +222,23 @@ class DynamoInspector : public Inspector {
     if (!parts) return parts.error();
     told.set("coordinator", parts->fields["coordinator"]);
     told.set("acks", parts->fields["acks"]);
-    if (verb == Verb::kPut) told.set("context", parts->reply->text);
-    if (verb == Verb::kList) return read_items(*parts->reply, told);
+    const Reply& result = *parts->reply;
+    if (verb == Verb::kPut) told.set("context", result.text);
+    if (verb == Verb::kList) return read_items(result, told);
+    if (verb == Verb::kMembers) set_values(told, "set", texts_in(result));
+    if (verb == Verb::kTotal) set_values(told, "counter", List(1, std::to_string(result.integer)));
+    if (verb == Verb::kGetLinear) set_values(told, "register", is_text(result) ? List(1, result.text) : List());
     if (verb != Verb::kGet) return "";
-    const Parsed<Versions> versions = parse_versions(*parts->reply);
+    const Parsed<Versions> versions = parse_versions(result);
     if (!versions) return versions.error();
     told.set("values", versions->siblings);
     told.set("context", versions->context);
     return "";
+  }
+
+  static void set_values(Value& told, const std::string& kind, List values) {
+    told.set("kind", kind);
+    told.set("values", std::move(values));
   }
 
   static std::string read_items(const Reply& reply, Value& told) {
@@ -223,7 +247,7 @@ class DynamoInspector : public Inspector {
     List items;
     for (const Value& line : cart->list())
       items.emplace_back(with_quantity(line["item"].string(), line["quantity"].integer()));
-    told.set("values", std::move(items));
+    set_values(told, "cart", std::move(items));
     return "";
   }
 };
