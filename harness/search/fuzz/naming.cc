@@ -79,12 +79,13 @@ void Naming::remove_faults() {
   }
 }
 
+// Once one fault of this kind has to stay, the kind is in the name, and replacing others would only add to that.
 void Naming::disconnect_instead(Need::Kind kind) {
-  for (const nemesis::FaultEvent& line : faults()) {
+  const auto is_adopted = [this](const Experiment& stand_in) { return adopts(stand_in); };
+  for (const nemesis::FaultEvent& line : faults() | std::views::reverse) {
     if (need_of(line) != Need{kind}) continue;
-    for (const Experiment& stand_in : run_->stand_ins.of(line)) {
-      if (adopts(stand_in)) break;
-    }
+    const std::vector<Experiment> stand_ins = run_->stand_ins.of(line);
+    if (!stand_ins.empty() && std::ranges::none_of(stand_ins, is_adopted)) return;
   }
 }
 
