@@ -59,7 +59,7 @@ class Case(InFolder):
 
 class TestStory(Case):
     def test_it_marks_the_read_that_its_first_sentence_blames(self) -> None:
-        model = self.model('def step(state, op): return [state + op["input"]] if op["f"] == "order" else [state] * (op["output"] == state)')
+        model = self.model('def step(n, op): return [n + op["input"]] if op["f"] == "order" else [n] * (op["output"] == n)')
         events = [(0, "invoke", "order", 4), (0, "ok", "order", 4),
                   (1, "invoke", "read", None), (2, "invoke", "read", None), (1, "ok", "read", 8), (2, "ok", "read", 8)]
         (self.folder / "history.jsonl").write_text(

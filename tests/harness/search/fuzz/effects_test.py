@@ -237,13 +237,15 @@ def test_no_symptom_covers_another(store, folder, flaws):
 @pytest.mark.together
 @pytest.mark.parametrize("known", ["restart", "disconnection", "no fault", "shutdown", "unsynced write to log#"])
 def test_a_known_fault_covers_no_other(store, folder, known):
-    store("never-syncs").replay(in_order(f"@0.3s terminate n1; @0.4s restart n1; {additions(1, 0.6)}; {CUT}; {HARMLESS}"), INVALID)
+    store("never-syncs").replay(
+        in_order(f"@0.3s terminate n1; @0.4s restart n1; {additions(1, 0.6)}; {CUT}; {HARMLESS}"), INVALID)
     (folder / "known.txt").write_text(f"data is lost (needs {known})")
     assert store.recheck("lines.txt --known known.txt", INVALID)["detail"] == BUGS["never-syncs"].name
 
 
 @pytest.mark.together
-@pytest.mark.parametrize("fault, need", [("cleanup", "cleanup"), ("shutdown", "[fault.shutdown]"), ("restart", "[fault.restart]")])
+@pytest.mark.parametrize("fault, need",
+                         [("cleanup", "cleanup"), ("shutdown", "[fault.shutdown]"), ("restart", "[fault.restart]")])
 def test_a_fault_of_the_target_file_is_blamed_whatever_its_name(store, fault, need):
     store(more=f'[fault.{fault}]\nbegin = ["truncate", "-s", "0", "{{data}}/log"]')
     store.replay(f"{ADD}; @0.5s begin {fault} n1; @0.6s end {fault} n1; {KILL}", INVALID)
