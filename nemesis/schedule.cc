@@ -170,11 +170,11 @@ constexpr int kLargestSkewMs = 86'400'000;
 // skew-clock MILLISECONDS node …; drift-clock MILLIONTHS node …
 Parsed parse_clock(FaultEvent event, const Words& words) {
   const bool drift = event.action == Id::kDriftClock;
-  const int most = drift ? 990'000 : kLargestSkewMs;
-  const auto number = words.size() > 3 ? parse_int(words[2], -most, most) : std::nullopt;
+  const int least = drift ? -990'000 : -kLargestSkewMs, most = drift ? 999'000'000 : kLargestSkewMs;
+  const auto number = words.size() > 3 ? parse_int(words[2], least, most) : std::nullopt;
   if (!number) {
-    return expected(words[1],
-                    fmt::format("{}, at most {}, and the names of nodes", drift ? "MILLIONTHS" : "MILLISECONDS", most));
+    return expected(words[1], drift ? fmt::format("MILLIONTHS, {} to {}, and the names of nodes", least, most)
+                                    : fmt::format("MILLISECONDS, at most {}, and the names of nodes", most));
   }
   if (drift) {
     event.drift_millionths = *number;

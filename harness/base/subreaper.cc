@@ -69,6 +69,7 @@ void take_place(const Subprocess::Options& options, pid_t subreaper, int failure
     fail_to_start(failures, SubreaperReport::Step::kFork);
   if (Subprocess::before_every_exec != nullptr && !Subprocess::before_every_exec())
     fail_to_start(failures, SubreaperReport::Step::kFork);
+  for (const int fd : orders.options.inherited_fds) fcntl(fd, F_SETFD, 0);  // again: a sandbox closes all the others
   (orders.options.search_path ? execvpe : execve)(orders.argv[0], orders.argv, orders.environment);
   fail_to_start(failures, SubreaperReport::Step::kExec);
 }

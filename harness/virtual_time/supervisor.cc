@@ -159,7 +159,7 @@ class PtraceSupervisor final : public Supervisor {
     assert(std::this_thread::get_id() == tracer_ && "the kernel lets only one thread trace a program");
     assert(clocks.monotonic >= last_run_ && "the monotonic clock never goes back, whatever fault it has");
     if (!refusal_.empty()) return {std::nullopt, refusal_};
-    const Nanos uptime = 1h + clock_error_;
+    const Nanos uptime = clocks.origin + clock_error_;
     const Nanos now = uptime + clocks.monotonic;
     scheduler_.now = std::max(scheduler_.now, now);
     scheduler_.wall_offset = clocks.wall + clock_error_ - now;

@@ -34,6 +34,8 @@ const std::string& why_unavailable();
 struct Clocks {
   std::chrono::nanoseconds monotonic{0};  // never less than in the previous call of run()
   std::chrono::nanoseconds wall{0};       // the wall clock: time since 1970
+  // What the program's monotonic clock shows when `monotonic` is 0. It must be the same in every call of run().
+  std::chrono::nanoseconds origin = std::chrono::hours(1);
 };
 
 struct Call;  // calls.h

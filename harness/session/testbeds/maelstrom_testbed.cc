@@ -43,6 +43,7 @@ checkers::Event messages_record(const maelstrom::Cluster& cluster, const Program
   };
   set(checkers::kServerMessages, static_cast<int64_t>(cluster.server_messages()));
   set(checkers::kClientMessages, static_cast<int64_t>(cluster.client_messages()));
+  if (cluster.has_real_clocks && cluster.pace().is_repeatable()) set(maelstrom::kRealClocksField, true);
   if (settings.most_msgs_per_op > 0) set(checkers::kMostMessagesPerOperation, settings.most_msgs_per_op);
   if (settings.most_median_latency > Millis(0))
     set(checkers::kMostMedianLatency, int64_t{settings.most_median_latency.count()});

@@ -8,8 +8,10 @@
 
 namespace harness::servers {
 
-Program::Program(Kernel kernel, const sim::Clock& clock, std::vector<Program*>& all)
-    : kernel_(std::move(kernel)), clock_(clock), all_(all), timer_(kernel_.world, [this] { take_turn(); }) {
+Program::Program(Kernel kernel, const sim::Clock& clock, std::chrono::nanoseconds origin, std::vector<Program*>& all)
+    : kernel_(std::move(kernel)), clock_(clock), origin_(origin), all_(all), timer_(kernel_.world, [this] {
+        take_turn();
+      }) {
   kernel_.user->wake_by = [this](Instant time) { wake_by(time); };
   all_.push_back(this);
 }
@@ -98,8 +100,9 @@ void Program::take_turn() {
   const Instant monotonic = clock_.monotonic(world.time());
   const uint64_t calls = kernel_.calls;
   // Its streams are served between turns: a thread that fills one waits. What it has sent calms the watchdog.
-  const auto rest = started_->supervisor->run({monotonic, clock_.wall(world.time()) + monotonic % node::WallTime(1)},
-                                              [this] { return std::exchange(kernel_.user->has_sent, false); });
+  const auto rest =
+      started_->supervisor->run({monotonic, clock_.wall(world.time()) + monotonic % node::WallTime(1), origin_},
+                                [this] { return std::exchange(kernel_.user->has_sent, false); });
   if (kernel_.is_held) return hand_over();
   if (!rest.refusal.empty()) {
     const std::string thread = started_->supervisor->describe_last_thread();

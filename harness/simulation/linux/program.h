@@ -16,8 +16,8 @@ namespace harness::servers {
 
 class Program : public Io::Program {
  public:
-  // `all` lists the programs of the world, in the order of their starts.
-  Program(Kernel kernel, const sim::Clock& clock, std::vector<Program*>& all);
+  // `all` lists the programs of the world, in the order of their starts. `origin` is that of vtime::Clocks.
+  Program(Kernel kernel, const sim::Clock& clock, std::chrono::nanoseconds origin, std::vector<Program*>& all);
   ~Program() override;
 
   std::expected<void, std::string> start(const std::vector<std::string>& argv, Subprocess::Options options,
@@ -54,6 +54,7 @@ class Program : public Io::Program {
 
   Kernel kernel_;
   const sim::Clock& clock_;
+  const std::chrono::nanoseconds origin_;
   std::vector<Program*>& all_;
   std::optional<vtime::Supervisor::Started> started_;
   Timer timer_;

@@ -13,6 +13,7 @@
 #include "checkers/cluster/fault_effects.h"
 #include "checkers/findings/stored.h"
 #include "harness/hosts/images/launcher.h"
+#include "harness/virtual_time/uptime.h"
 #include "nemesis/schedule.h"
 
 namespace harness::servers {
@@ -68,7 +69,10 @@ std::unique_ptr<servers::Program> ServerHosts::make_program(const std::string& n
     if (name == hosts_[*kernel.host].name) kernel.watcher = &call_watcher_;
     if (processes_.at(name).program) kernel.recovery_time = setup_.recovery_time;
   }
-  return std::make_unique<servers::Program>(std::move(kernel), machine.clock, programs_);
+  const uint64_t identity = world_.draw({hash_of("uptime"), machine.ip});
+  const auto origin =
+      machine.lost_power ? vtime::origin_after_reboot(identity, *machine.lost_power) : vtime::first_origin(identity);
+  return std::make_unique<servers::Program>(std::move(kernel), machine.clock, origin, programs_);
 }
 
 uint64_t ServerHosts::seed_for(const std::string& name) { return world_.draw({hash_of(name), starts_[name]++}); }
@@ -344,7 +348,10 @@ Hosts::Status ServerHosts::apply_to_node(const nemesis::FaultEvent& event, const
       return {};
     case Action::kCutPower:
     case Action::kLoseDisk:
-      if (event.action == Action::kCutPower) tcp_.cut_power(machine.ip);
+      if (event.action == Action::kCutPower) {
+        tcp_.cut_power(machine.ip);
+        machine.lost_power = machine.clock.monotonic(world_.time());
+      }
       for (const std::string& name : {node, storage_of(node)}) count(checkers::kKilledProcesses, kill(name));
       event.action == Action::kCutPower ? machine.disk->cut_power(measured)
                                         : count(checkers::kLostBytes, machine.disk->wipe());

@@ -93,6 +93,7 @@ class ServerHosts : public Hosts, public Io {
     uint32_t ip;
     std::unique_ptr<Disk> disk = nullptr;
     sim::Clock clock = {};
+    std::optional<std::chrono::nanoseconds> lost_power = {};  // what `clock` showed when that last happened
   };
   // A node or a sidecar.
   struct Process {

@@ -9,6 +9,7 @@
 #include "checkers/formats/syntax/json.h"
 #include "harness/base/random.h"
 #include "harness/settings/topology.h"
+#include "harness/virtual_time/uptime.h"
 #include "node/wire/message.h"
 
 namespace harness::maelstrom {
@@ -48,14 +49,20 @@ bool is_client_name(const std::string& name) {
   return name.size() > 1 && name[0] == 'c' && name.find_first_not_of("0123456789", 1) == std::string::npos;
 }
 
-// Adds the `id` that Maelstrom's network gives each message.
+// Adds the `id` that Maelstrom's network gives each message, as the first field.
 std::string with_id(std::string line, const Value& message, int64_t id) {
   if (std::none_of(message.map().begin(), message.map().end(), [](const auto& field) { return field.first == "id"; })) {
     return line.insert(line.find('{') + 1, fmt::format("\"id\":{},", id));
   }
-  Value changed = message;
-  changed.set("id", id);
-  return checkers::to_json(changed);
+  Map fields{{"id", id}};
+  std::ranges::copy_if(message.map(), std::back_inserter(fields),
+                       [](const auto& field) { return field.first != "id"; });
+  return checkers::to_json(Value(std::move(fields)));
+}
+
+// Replaces the `id` of a message that has it as its first field.
+std::string with_other_id(std::string_view line, int64_t id) {
+  return fmt::format("{{\"id\":{}{}", id, line.substr(line.find(',')));
 }
 
 // A client gets the line that a client program would write (harness/systems/program/json_script.h), or plain words.
@@ -82,9 +89,17 @@ Cluster::Cluster(Setup setup) : setup_(std::move(setup)) {
   services_.emplace("lin-tso", Service::Kind::kTimestamps);
 }
 
-uint64_t Cluster::seed_of_next_life(int number) {
-  constexpr uint64_t kPurpose = 0x6c696665;
-  return sim::draw(setup_.seed, {kPurpose, static_cast<uint64_t>(number), ++lives_[number]});
+// After a restart, ids begin at a random number. A node can count its msg_ids on from there, and will not mistake an
+// answer to an earlier life. But the ids order neither lives nor nodes, and different nodes see the same ones.
+Cluster::Life Cluster::next_life(int number, Instant now) {
+  constexpr uint64_t kSeed = 0x6c696665, kMachine = 1, kIds = 2;
+  constexpr uint64_t kMinId = uint64_t{1} << 24, kIdRange = uint64_t{1} << 30;  // some nodes read ids into 32 bits
+  const uint64_t life = ++lives_[number],
+                 machine = sim::draw(setup_.seed, {kSeed, kMachine, 0, static_cast<uint64_t>(number)});
+  const uint64_t seed = sim::draw(setup_.seed, {kSeed, static_cast<uint64_t>(number), life});
+  if (life == 1) return {seed, vtime::first_origin(machine), 0};
+  return {seed, vtime::origin_after_reboot(machine, now),
+          static_cast<int64_t>(kMinId + sim::draw(setup_.seed, {kSeed, kIds, 0, life}) % kIdRange)};
 }
 
 Service* Cluster::service(const std::string& name) {
@@ -147,7 +162,7 @@ Effects Node::step(Instant now, node::WallTime wall, node::Input&& input) {
   if (stage_ == Stage::kOthers && cluster_.is_initialised()) meet_peers(now);
   if (const auto* birth = std::get_if<node::Start>(&input)) {
     disk_ = DiskService(birth->image);
-    start(effects);
+    start(now, wall, effects);
   } else if (const auto* persisted = std::get_if<node::Persisted>(&input)) {
     for (Value& answer : disk_.answers_for(*persisted)) tell("disk", std::move(answer));
   } else if (const auto* failed = std::get_if<node::PersistFailed>(&input)) {
@@ -167,7 +182,7 @@ Effects Node::step(Instant now, node::WallTime wall, node::Input&& input) {
     forget(gone->client);
   }
   if (process_ == nullptr) return effects;
-  const auto rest = cluster_.pace().run(*process_, {now, wall + now % node::WallTime(1)}, lines_);
+  const auto rest = cluster_.pace().run(*process_, clocks_at(now, wall), lines_);
   own_alarm_ = rest.until;
   if (rest.refusal.empty()) {
     take_lines(now, effects);
@@ -204,18 +219,23 @@ Effects Node::collect(Instant now) {
   return effects;
 }
 
-void Node::start(Effects& effects) {
+vtime::Clocks Node::clocks_at(Instant now, node::WallTime wall) const {
+  return {now, wall + now % node::WallTime(1), life_.origin};
+}
+
+void Node::start(Instant now, node::WallTime wall, Effects& effects) {
   const Cluster::Setup& setup = cluster_.setup();
-  // PYTHONHASHSEED makes Python order its sets the same way in every run. Nodes that place carts each get their own,
-  // since a ring made with hash() would not work on real machines. Elsewhere it stays 0, so that seeds keep their runs.
+  // PYTHONHASHSEED makes Python order its sets the same way in every run. Each node gets its own, since hash() differs
+  // between real machines.
   // SEED is for programs that seed their own random numbers.
-  const int hash_seed = setup.dialect.has_carts() ? number_ : 0;
   NodeProcess::Options options{
-      .environment = {fmt::format("PYTHONHASHSEED={}", hash_seed), fmt::format("SEED={}", setup.seed)},
+      .environment = {fmt::format("PYTHONHASHSEED={}", number_), fmt::format("SEED={}", setup.seed)},
       .log = log(),
       .limits = setup.limits,
       .enclosure = setup.enclosure};
-  if (cluster_.pace().supervises()) options.supervisor_seed = cluster_.seed_of_next_life(number_);
+  life_ = cluster_.next_life(number_, now);
+  if (cluster_.pace().supervises()) options.supervisor_seed = life_.seed;
+  if (cluster_.pace().is_repeatable()) options.clocks = clocks_at(now, wall);
   auto process = NodeProcess::start(command_, options);
   if (!process) {
     give_up(effects, process.error());
@@ -250,6 +270,7 @@ void Node::go_on_starting(const Value& body, Instant now, Effects& effects) {
   stage_ = of_init ? Stage::kOthers : Stage::kReady;
   if (!of_init) return;
   cluster_.note_initialised(number_);
+  cluster_.has_real_clocks = cluster_.has_real_clocks || process_->sees_real_clocks();
   // The node meets its peers in a step. If others are not ready at this alarm, the runner's pings bring further steps.
   if (setup.dialect.has_topology() || !held_.empty()) later_.emplace(now, [](Instant) {});
 }
@@ -346,7 +367,7 @@ void Node::deliver(const std::string& line, bool is_from_clock) {
   step_.is_tick &= is_from_clock;
   cluster_.on_message("receive", line);
   if (cluster_.after_step) step_.received.push_back(line);
-  process_->write(line);
+  process_->write(with_other_id(line, life_.first_id + delivered_++));
   limit_input();
 }
 

@@ -51,8 +51,13 @@ class Cluster {
 
   const Setup& setup() const { return setup_; }
   const Pace& pace() const { return *setup_.pace; }
-  // The seed for the random numbers of a node that is being started.
-  uint64_t seed_of_next_life(int number);
+  // What is new each time that a node starts. A restart is a reboot of its machine.
+  struct Life {
+    uint64_t seed = 0;                   // of its random numbers
+    std::chrono::nanoseconds origin{0};  // of its monotonic clock (vtime::Clocks)
+    int64_t first_id = 0;                // the `id` that it sees on its first message
+  };
+  Life next_life(int number, node::Instant now);
   // The service with this name, or null if there is none.
   Service* service(const std::string& name);
   void came(int number, Node* node) { running_[number] = node; }
@@ -65,7 +70,7 @@ class Cluster {
   uint64_t messages() const { return messages_; }
   uint64_t server_messages() const { return server_messages_; }
   uint64_t client_messages() const { return client_messages_; }
-  // Counts a message, and returns its `id`.
+  // Counts a message, and returns the `id` that logs and monitors see. Nodes get another one.
   int64_t sent(const std::string& src, const std::string& dest);
   bool is_node(const std::string& name) const;
   // The msg_id for this client's next request. Each client numbers its requests from 1.
@@ -77,6 +82,7 @@ class Cluster {
   void note_initialised(int number) { initialised_.insert(number); }
 
   AnswerBook answers;
+  bool has_real_clocks = false;  // some node has been seen to read the machine's clocks, which no fault changes
 
   // Called with each line that a node writes ("send") or is handed ("receive").
   std::function<void(std::string_view type, std::string_view line)> on_message = [](auto, auto) {};
@@ -139,7 +145,8 @@ class Node : public sim::Program {
     std::string type;
     uint64_t lines_before = 0;  // lines_written_ at the time of the request
   };
-  void start(node::Effects& effects);
+  void start(node::Instant now, node::WallTime wall, node::Effects& effects);
+  vtime::Clocks clocks_at(node::Instant now, node::WallTime wall) const;
   void give_up(node::Effects& effects, const std::string& why, int code = kOfNode);
   void ask(const node::ClientRequest& request, node::Instant now, node::Effects& effects);
   void due(node::Instant now);
@@ -166,6 +173,8 @@ class Node : public sim::Program {
   Cluster& cluster_;
   const int number_;
   const std::vector<std::string> command_;
+  Cluster::Life life_;
+  int64_t delivered_ = 0;  // messages, in this life
   std::unique_ptr<NodeProcess> process_;
   std::vector<std::string> lines_;
   Step step_;  // the current one; it stays empty unless Cluster::after_step is set

@@ -42,12 +42,17 @@ std::expected<std::unique_ptr<NodeProcess>, std::string> NodeProcess::start(cons
   if (!errors) return errno_error(options.log.empty() ? "memory for its standard error" : options.log.string());
   std::unique_ptr<NodeProcess> node(new NodeProcess(std::move(errors)));
   auto program = LineProgram::start([&](int input, int output) -> std::expected<Subprocess, std::string> {
-    const Subprocess::Options place{.input = input,
-                                    .output = output,
-                                    .errors = node->errors_.get(),
-                                    .environment = options.environment,
-                                    .limits = options.limits,
-                                    .enclosure = options.enclosure};
+    Subprocess::Options place{.input = input,
+                              .output = output,
+                              .errors = node->errors_.get(),
+                              .environment = options.environment,
+                              .limits = options.limits,
+                              .enclosure = options.enclosure};
+    if (options.clocks && !options.supervisor_seed) {
+      auto preloaded = PreloadedClocks::add_to(place, *options.clocks);
+      if (!preloaded) return std::unexpected(preloaded.error());
+      node->preloaded_clocks_ = std::move(*preloaded);
+    }
     if (!options.supervisor_seed) return Subprocess::start(command, place);
     auto started = vtime::Supervisor::start(command, place, *options.supervisor_seed);
     if (!started) return std::unexpected(started.error());

@@ -15,6 +15,7 @@
 
 #include "harness/base/line_program.h"
 #include "harness/base/subprocess.h"
+#include "harness/simulation/maelstrom/preloaded_clocks.h"
 #include "harness/simulation/maelstrom/rest_detector.h"
 #include "harness/virtual_time/supervisor.h"
 
@@ -30,6 +31,8 @@ class NodeProcess {
     // If set, the program runs under the virtual-time supervisor with this seed. It then executes only during
     // run_until_rest().
     std::optional<uint64_t> supervisor_seed = {};
+    // If set, a program without a supervisor starts with these clocks, as far as preloaded_clocks.h reaches it.
+    std::optional<vtime::Clocks> clocks = {};
   };
   // The error says why the program could not be started.
   static std::expected<std::unique_ptr<NodeProcess>, std::string> start(const std::vector<std::string>& command,
@@ -50,6 +53,11 @@ class NodeProcess {
   // Returns false if it is still busy after `limit`, not counting its waits for a processor or a disk. Only for
   // programs without a supervisor.
   bool settle(std::vector<std::string>& lines, std::chrono::milliseconds limit);
+
+  // Null unless the program was started with Options::clocks, and without a supervisor.
+  PreloadedClocks* preloaded_clocks() { return preloaded_clocks_ ? &*preloaded_clocks_ : nullptr; }
+  // Whether a process of the program would not notice a fault of its clocks.
+  bool sees_real_clocks() const { return supervisor_ == nullptr && !PreloadedClocks::reach(program_->process()); }
 
   // Says why no line may have come from the program, as far as its pipes tell.
   std::string why_silent() const;
@@ -73,6 +81,7 @@ class NodeProcess {
 
   std::unique_ptr<LineProgram> program_;
   std::unique_ptr<vtime::Supervisor> supervisor_;  // null in real time; destroyed before program_
+  std::optional<PreloadedClocks> preloaded_clocks_;
   std::optional<RestDetector> rest_detector_;
   const Fd errors_;  // a file with the standard error; this program's part begins at errors_begin_
   const off_t errors_begin_;

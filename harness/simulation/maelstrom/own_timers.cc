@@ -33,6 +33,10 @@ std::optional<Said> written_unasked(Cluster& cluster, std::chrono::milliseconds 
   std::vector<pid_t> room(kMostDescendants);
   const std::span<const pid_t> processes = list_descendants(::getpid(), room);
   if (std::none_of(processes.begin(), processes.end(), may_wake_by_itself)) return std::nullopt;
+  for (const auto& [number, node] : cluster.running()) {
+    if (node->process() != nullptr && node->process()->preloaded_clocks() != nullptr)
+      node->process()->preloaded_clocks()->release();
+  }
   const auto deadline = std::chrono::steady_clock::now() + time;
   while (std::chrono::steady_clock::now() < deadline && !Signals::interrupted()) {
     std::vector<pollfd> streams;

@@ -82,8 +82,9 @@ class Supervised : public VirtualTime {
 };
 
 class Unsupervised : public VirtualTime {
-  Rest run(NodeProcess& process, const vtime::Clocks& /*clocks*/, std::vector<std::string>& lines) const override {
+  Rest run(NodeProcess& process, const vtime::Clocks& clocks, std::vector<std::string>& lines) const override {
     constexpr std::chrono::seconds kLongestStep{10};
+    process.preloaded_clocks()->show(clocks);
     if (process.settle(lines, kLongestStep)) return {};
     return {std::nullopt, fmt::format("is still busy after {} s of work on its last input", kLongestStep.count())};
   }

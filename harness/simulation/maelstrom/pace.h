@@ -32,7 +32,7 @@ class Pace {
 // The programs run freely, and the world's time follows the wall clock.
 std::unique_ptr<Pace> in_real_time();
 // A program gets one input at a time, and runs until it is idle. It runs under the supervisor if this machine allows
-// that. Otherwise its own timers do not fire (own_timers.h).
+// that. Otherwise its own timers do not fire (own_timers.h), and its clocks come from preloaded_clocks.h.
 std::unique_ptr<Pace> on_virtual_time();
 
 }  // namespace harness::maelstrom

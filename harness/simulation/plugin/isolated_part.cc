@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
@@ -11,6 +12,7 @@
 #include "harness/base/program_timer.h"
 #include "harness/simulation/plugin/channel.h"
 #include "harness/simulation/plugin/part_process.h"
+#include "harness/virtual_time/uptime.h"
 
 namespace harness {
 
@@ -68,6 +70,13 @@ std::expected<isolated::Channel, std::string> start_part(const plugin::Node& fun
   return starters.at(key).start_part(kLongestCall);
 }
 
+// A part is made when its node starts, which is a reboot of the node's machine.
+int64_t clock_origin_ms(const plugin::Node& node) {
+  const uint64_t machine = std::ranges::fold_left(
+      node.name(), uint64_t{0}, [](uint64_t hash, unsigned char letter) { return sim::mix(hash ^ letter); });
+  return vtime::origin_after_reboot(machine, std::chrono::milliseconds(node.now_ms())) / std::chrono::milliseconds(1);
+}
+
 class IsolatedPart : public plugin::Part {
  public:
   explicit IsolatedPart(plugin::Node& own) : Part(own), channel_(value_or_exit(start_part(own))) {
@@ -116,7 +125,7 @@ class IsolatedPart : public plugin::Part {
   }
 
   bool send_event(Op event, Fields fields = {}) {
-    fields.insert(fields.begin(), std::to_string(node.now_ms()));
+    fields.insert(fields.begin(), std::to_string(origin_ms_ + node.now_ms()));
     channel_.send(event, fields);
     const auto serve = [this](const Frame& call) {
       if (!carry_out(call)) channel_.send(Op::kAnswer, answer(call));
@@ -204,6 +213,7 @@ class IsolatedPart : public plugin::Part {
     }
   }
 
+  const int64_t origin_ms_ = clock_origin_ms(node);
   isolated::Channel channel_;
   std::vector<plugin::Action> actions_;
 };

@@ -230,14 +230,14 @@ void World::set_alarm(int node, Instant at) {
   schedule(m.clock.when(at), Event::Kind::kAlarm, node).number = ++m.alarm;
 }
 
-// An alarm that was set by the old speed comes somewhat early or late, which does no harm. Only one that was set while
-// the clock almost stood still would be far too late.
+// An alarm that was set by the old speed comes somewhat early or late, which does no harm. It would be far off only if
+// the clock almost stood still, or if one of the two speeds is a multiple of the true one.
 void World::set_drift(int node, int64_t millionths) {
-  constexpr int64_t kHalfSpeed = -500'000;
+  constexpr int64_t kHalfSpeed = -500'000, kDoubleSpeed = 1'000'000;
   Machine& m = machine(node);
-  const bool was_crawling = m.clock.drift() < kHalfSpeed;
+  const bool is_far_off = m.clock.drift() < kHalfSpeed || std::max(m.clock.drift(), millionths) >= kDoubleSpeed;
   m.clock.set_drift(now(), millionths);
-  if (was_crawling && m.core != nullptr) set_alarm(node, std::max(m.alarm_at, m.clock.monotonic(now())));
+  if (is_far_off && m.core != nullptr) set_alarm(node, std::max(m.alarm_at, m.clock.monotonic(now())));
 }
 
 void World::release_disk(int node) {

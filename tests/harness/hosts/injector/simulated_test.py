@@ -368,6 +368,13 @@ class TestRuns(Simulated):
         self.store_that(f"os.chdir('{self.folder}'); print('busy', flush=True); time.sleep(0.1); exec('while True: pass')")
         self.kill_harness("--sim --target store.toml", "", "store/*/*/nodes/n1.log", "busy", 3)
 
+    def test_each_machine_has_its_own_monotonic_clock_which_only_a_reboot_sets_back(self) -> None:
+        flags = self.store_that("pass", "print('up', time.monotonic(), flush=True)")
+        self.change("nodes = 1", "nodes = 2")
+        self.carry_out(flags, "@0.2s kill n1; @0.3s restart n1; @0.6s cut-power n1; @0.7s restart n1")
+        (first, killed, rebooted, *_), (other, *_) = (map(float, re.findall(r"up (\S+)", self.log(n))) for n in ("n1", "n2"))
+        assert abs(first - other) > 60 and 0 < killed - first < 60 and rebooted < first
+
     def test_a_reset_reaches_an_open_connection(self) -> None:
         wait = "time.sleep(1); socket.create_connection(('n1', 9)).recv(1)"
         listen = "import threading; listener = socket.create_server(('', 9))"
