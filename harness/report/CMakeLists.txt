@@ -36,7 +36,9 @@ cold_sources(harness_lib
   story/message_rows.cc
   story/other_reads.cc
   story/output.cc
+  story/disk_rows.cc
   story/period_rows.cc
+  story/session_rows.cc
   story/phrases.cc
   story/replica_rows.cc
   story/sentence.cc

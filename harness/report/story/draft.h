@@ -59,6 +59,13 @@ void add_steps(Draft& draft);                                            // step
 bool add_item(Draft& draft, const std::string& key, const std::string& item);  // item_rows.cc
 // In place of those too, adds the faults, states and messages of the last part of a failed scenario.
 void add_period(Draft& draft, checkers::Nanos since);  // period_rows.cc
+// The writes to a disk that a kill has lost between `since` and the failure of a scenario.
+void add_lost_writes(Draft& draft, checkers::Nanos since);  // disk_rows.cc
+// Makes essential the rows that show what a node forgot: a restart, the changes that it has undone, and the first entry
+// that drops out of a list again.
+void stress_forgotten_states(Draft& draft);  // state_rows.cc
+// The clients that a scenario has moved to other nodes since then, with their session tokens.
+void add_moves(Draft& draft, checkers::Nanos since);  // session_rows.cc
 // All faults that were in force between `since` and the failure of a scenario.
 void add_faults_since(Draft& draft, checkers::Nanos since, Moment::Weight weight);  // fault_rows.cc
 

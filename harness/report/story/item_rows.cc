@@ -34,6 +34,8 @@ class ItemRows {
     add_faults_since(draft_, begin_, Moment::Weight::kCause);
     add_operations();
     add_carriers();
+    add_moves(draft_, begin_);
+    add_lost_writes(draft_, begin_);
     if (!item_.empty()) add_dumps();
     return true;
   }

@@ -38,13 +38,23 @@ class StateReader {
   checkers::Value last_;
 };
 
+constexpr size_t kLongestField = 40;
+
 // A list such as a log changes at its end, so a long value keeps that.
 std::string text_of_state_field(const checkers::Value& value) {
-  constexpr size_t kLongest = 40;
   std::string text = value.is_string() ? value.string() : checkers::to_json(value);
-  if (text.size() <= kLongest) return text;
+  if (text.size() <= kLongestField) return text;
   const auto begins_character = [](char byte) { return (static_cast<unsigned char>(byte) & 0xc0) != 0x80; };
-  return "…" + std::string(std::find_if(text.end() - kLongest, text.end(), begins_character), text.end());
+  return "…" + std::string(std::find_if(text.end() - kLongestField, text.end(), begins_character), text.end());
+}
+
+// The new end of a list that has only grown, if the list was too long to be shown whole. Otherwise "".
+std::string gain_of_long_list(const checkers::Value& before, const checkers::Value& after) {
+  const checkers::List &old = before.list(), &now = after.list();
+  const auto [old_end, gain] = std::ranges::mismatch(old, now);
+  if (old.empty() || old_end != old.end() || gain == now.end() || checkers::to_json(after).size() <= kLongestField)
+    return "";
+  return text_of_state_field(checkers::List(gain, now.end()));
 }
 
 }  // namespace
@@ -71,9 +81,15 @@ std::string changes_between(const checkers::Value& before, const checkers::Value
   for (const auto& [name, value] : after.map()) {
     if (before.is_null()) {
       changes.push_back(fmt::format("{} {}", name, text_of_state_field(value)));
+    } else if (const std::string gain = gain_of_long_list(before[name], value); !gain.empty()) {
+      changes.push_back(fmt::format("{} gains {}", name, gain));
     } else if (before[name] != value) {
       changes.push_back(fmt::format("{} {} → {}", name, text_of_state_field(before[name]), text_of_state_field(value)));
     }
+  }
+  for (const auto& [name, value] : before.map()) {
+    if (!std::ranges::contains(after.map(), name, &checkers::Map::value_type::first) && !value.is_null())
+      changes.push_back(fmt::format("{} {} → nothing", name, text_of_state_field(value)));
   }
   return checkers::excerpt(checkers::join(changes));
 }

@@ -46,6 +46,8 @@ void add_period(Draft& draft, checkers::Nanos since) {
   for (Moment& row : rows) {
     if (row.kind == Moment::Kind::kState) row.weight = Moment::Weight::kCause;
   }
+  stress_forgotten_states(draft);
+  add_lost_writes(draft, since);
   add_messages_since(draft, since);
 }
 

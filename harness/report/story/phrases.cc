@@ -71,14 +71,22 @@ std::string names_of_targets(const Event& event, size_t all) {
   return nodes.empty() ? "some nodes" : nodes.size() > 1 && nodes.size() == all ? "all nodes" : all_of(nodes);
 }
 
+// "22.6 s", "3600 s", "5.5 hours" or "1 day".
+std::string text_of_offset(std::chrono::milliseconds offset) {
+  if (offset < std::chrono::hours(2)) return checkers::duration(offset);
+  if (offset == std::chrono::days(1)) return "1 day";
+  return fmt::format("{:.4g} hours", std::chrono::duration<double, std::ratio<3600>>(offset).count());
+}
+
 // How a clock is wrong: "22.6 s ahead", "to run 14 % slow", or just "wrong".
 std::string skew_of(const Event& event) {
-  if (const int64_t drift = event.value["millionths"].integer(); drift != 0)
+  const int64_t drift = event.value["millionths"].integer();
+  if (drift >= 1'000'000) return fmt::format("to run {:.4g} times as fast", 1 + static_cast<double>(drift) / 1e6);
+  if (drift != 0)
     return fmt::format("to run {:.3g} % {}", static_cast<double>(std::abs(drift)) / 1e4, drift > 0 ? "fast" : "slow");
   const int64_t milliseconds = event.f == "skew-clock" ? event.value["milliseconds"].integer() : 0;
   if (milliseconds == 0) return "wrong";
-  return checkers::duration(std::chrono::milliseconds(std::abs(milliseconds))) +
-         (milliseconds > 0 ? " ahead" : " behind");
+  return text_of_offset(std::chrono::milliseconds(std::abs(milliseconds))) + (milliseconds > 0 ? " ahead" : " behind");
 }
 
 std::string text_of_messages(const Value& rule) {

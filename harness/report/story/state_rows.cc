@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "harness/report/story/draft.h"
 
@@ -100,7 +101,41 @@ void weigh_states(Draft& draft) {
   }
 }
 
+// Whether a list loses an entry that it has gained since the state `first`.
+bool drops_new_entry(const StateChange& change, const NodeState& first) {
+  for (const auto& [name, value] : change.before->fields.map()) {
+    const auto is_dropped = [&](const checkers::Value& entry) {
+      return !std::ranges::contains(change.turn->state->fields[name].list(), entry) &&
+             !std::ranges::contains(first.fields[name].list(), entry);
+    };
+    if (std::ranges::any_of(value.list(), is_dropped)) return true;
+  }
+  return false;
+}
+
 }  // namespace
+
+void stress_forgotten_states(Draft& draft) {
+  std::map<const Turn*, Moment*> rows;
+  for (Moment& row : draft.story.moments) rows[row.turn] = &row;
+  std::vector<StateChange> changes = changes_until(draft.background.turns, draft.last_time());
+  std::erase_if(changes, [&rows](const StateChange& each) { return !rows.contains(each.turn); });
+  const auto stress = [&rows](const StateChange& change) { rows[change.turn]->weight = Moment::Weight::kEssential; };
+  std::map<std::string, const NodeState*> first_states;  // by node
+  std::set<std::string> have_dropped;
+  for (auto change = changes.begin(); change != changes.end(); ++change) {
+    const std::string& node = change->turn->node;
+    const NodeState* first = first_states.try_emplace(node, change->before).first->second;
+    if (change->is_restart || (drops_new_entry(*change, *first) && have_dropped.insert(node).second)) stress(*change);
+    if (!change->is_restart) continue;
+    for (const auto& [name, value] : change->before->fields.map()) {
+      const auto setter = std::find_if(std::reverse_iterator(change), changes.rend(), [&](const StateChange& each) {
+        return each.turn->node == node && each.before->fields[name] != value;
+      });
+      if (setter != changes.rend() && change->turn->state->fields[name] != value) stress(*setter);
+    }
+  }
+}
 
 void add_states(Draft& draft) {
   Story& story = draft.story;

@@ -32,6 +32,9 @@ TEST(NodeStates, ChangesNameOnlyTheFieldsThatDiffer) {
   EXPECT_EQ(changes_between(before, state_from(R"({"term":2,"role":"leader","log":[1,2]})")),
             "role follower → leader, log [1] → [1,2]");
   EXPECT_EQ(changes_between({}, before), "term 2, role follower, log [1]");
+  EXPECT_EQ(changes_between(before, state_from(R"({"term":2,"role":"follower"})")), "log [1] → nothing");
+  const std::string ten = R"({"done":["t0","t1","t2","t3","t4","t5","t6","t7","t8","t9")";
+  EXPECT_EQ(changes_between(state_from(ten + "]}"), state_from(ten + R"(,"t10"]})")), R"(done gains ["t10"])");
 }
 
 }  // namespace
