@@ -10,6 +10,7 @@ add_harness(harness-lab
   costs.cc
   exercise.cc
   failure_page.cc
+  feedback.cc
   fingerprint.cc
   function_stories.cc
   grade_formats.cc

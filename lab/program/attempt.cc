@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <fstream>
 
+#include "checkers/common/looks.h"
 #include "checkers/formats/syntax/json.h"
 #include "checkers/verdict.h"
 #include "harness/base/duration.h"
@@ -17,6 +18,7 @@
 #include "harness/search/shrink/shrink.h"
 #include "harness/session/run.h"
 #include "harness/settings/schedule_file.h"
+#include "harness/simulation/maelstrom/preloaded_clocks.h"
 #include "harness/simulation/plugin/isolated_part.h"
 #include "harness/systems/program/replaced.h"
 #include "harness/virtual_time/supervisor.h"
@@ -100,7 +102,8 @@ ChildResult run_given(const StepContext& context, const Words& flags) {
   Words words = nodes_of(context);
   words.insert(words.begin(), {"run", "--sim", "--store", context.store, "--json"});
   words.insert(words.end(), flags.begin(), flags.end());
-  return run_harness(context, words);
+  constexpr size_t kMaxResults = size_t{64} << 20;  // they have figures for each second, and a run may last a week
+  return run_with_limits([&] { return context.harness(words); }, context.deadline, kMaxResults);
 }
 
 // A search keeps no run of a program that it cannot use, so the lesson needs runs of its own. Returns the folder.
@@ -217,10 +220,16 @@ std::string check_again(const StepContext& context, const Step& step) {
   return fmt::format("{} lab check --step {}", program_name(), &step - context.exercise.steps.data() + 1);
 }
 
-bool skews_a_clock(const fs::path& run) {
+// Whether the run has set a wall clock wrong, although a node reads the real one. A drift always reaches the service
+// `clock`.
+bool has_futile_skew(const fs::path& run) {
+  if (vtime::why_unavailable().empty()) return false;
   const auto schedule = read_schedule(run);
-  return schedule &&
-         std::ranges::contains(schedule->faults, nemesis::FaultEvent::Action::kSkewClock, &nemesis::FaultEvent::action);
+  const auto skews = [](const nemesis::FaultEvent& fault) { return fault.clock_skew != Millis(0); };
+  if (!schedule || std::ranges::none_of(schedule->faults, skews)) return false;
+  return std::ranges::any_of(history_in(run).events, [](const checkers::Event& event) {
+    return event.f == checkers::kMessagesRecord && event.value[maelstrom::kRealClocksField].boolean();
+  });
 }
 
 // Grades the latest run, which had a schedule or scenario of the exercise. An unknown verdict passes, because such a
@@ -243,8 +252,16 @@ Attempt grade_given(const StepContext& context, const Step& step, const ChildRes
   // Without a search, nothing else would notice a node that breaks no rule because it does nothing.
   const bool is_silent = step.runs == 0 && result_of_checker(finished, "recovery")["verdict"].string() == "unknown";
   if (failed.empty() && !is_silent) {
-    if (const std::string& why = vtime::why_unavailable(); !why.empty() && !context.practice && skews_a_clock(run))
-      return undecided("This step sets clocks wrong, and here a program can still read the true time: " + why);
+    if (has_futile_skew(run)) {
+      Attempt attempt = undecided(
+          fmt::format("This step sets clocks wrong, but this program can still read the true time, because {}. Without "
+                      "tracing, wrong clocks "
+                      "do not reach programs in Go, or those that are linked statically. Check it on another machine.",
+                      vtime::why_unavailable()));
+      attempt.purpose = purpose;
+      attempt.schedule = text_of(run / "schedule.txt");
+      return attempt;
+    }
     Attempt attempt = kept();
     attempt.note = note_on_invariants(finished);
     return attempt;
@@ -428,13 +445,18 @@ Attempt try_placement(const StepContext& context, const Step& step) {
       "cluster", explain);
 }
 
-// Restores a script's execute bit, which archiving may drop, and removes Windows line ends, which break the "#!" line.
+// Restores a script's execute bit, which archiving may drop, and repairs what breaks its "#!" line: Windows line ends,
+// a byte order mark, and anything above it, such as a comment with the student's name.
 void make_runnable(const fs::path& program) {
   std::error_code ignored;
   fs::permissions(program, fs::perms::owner_exec | fs::perms::owner_write, fs::perm_options::add, ignored);
-  const std::string text = text_of(program);
-  const bool whole = fs::file_size(program, ignored) <= kMostText;
-  if (whole && text.starts_with("#!")) std::ofstream(program) << replaced(text, "\r\n", "\n");
+  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+  std::string text = replaced(text_of(program), "\r\n", "\n");
+  if (text.starts_with(kByteOrderMark)) text.erase(0, kByteOrderMark.size());
+  const size_t begin = ("\n" + text).find("\n#!");
+  if (fs::file_size(program, ignored) > kMostText || begin == std::string::npos || text.find('\0') < begin) return;
+  const size_t end = std::min(text.find('\n', begin), text.size() - 1) + 1;
+  std::ofstream(program) << text.substr(begin, end - begin) << text.substr(0, begin) << text.substr(end);
 }
 
 // Checks that the student's plug-in loads, and that its role (the node component that it replaces) is the one that the
@@ -490,7 +512,7 @@ Attempt without_verdict(const ChildResult& finished) {
 
 Attempt attempt(const StepContext& context, const Step& step) {
   Attempt result = try_step(context, step);
-  if (mentions_refusal(result.why)) {
+  if (!result.undecided && mentions_refusal(result.why)) {
     result.why +=
         "\nIn the lab, a program cannot write files, open sockets or see other processes. It can use only its memory "
         "and messages.";

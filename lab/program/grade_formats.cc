@@ -82,6 +82,10 @@ std::string with_error_first(const std::string& message) {
 
 }  // namespace
 
+std::string points_of(const StepGrade& step) {
+  return fmt::format("{}/{}", step.attempt.undecided ? "?" : std::to_string(step.earned()), step.points);
+}
+
 std::string remark_on(const Grade& grade) {
   if (grade.undecided() == 0) return grade.problem;
   return fmt::format("undecided points: {}{}{}", grade.undecided(), grade.problem.empty() ? "" : "; ", grade.problem);

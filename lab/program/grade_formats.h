@@ -9,6 +9,9 @@
 
 namespace harness::lab {
 
+// "2/2", "0/2", or "?/2" for a step that is undecided.
+std::string points_of(const StepGrade& step);
+
 // Says how many points are undecided, and then Grade::problem. Empty if there is nothing to say.
 std::string remark_on(const Grade& grade);
 // For a table of marks: the first line of that, or else why no step was passed.

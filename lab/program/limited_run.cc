@@ -49,9 +49,9 @@ std::string text_of(const fs::path& file) {
   return checkers::as_utf8(text).value_or(text);  // a submitted program may be binary
 }
 
-ChildResult run_with_limits(const std::function<int()>& act, Deadline deadline) {
+ChildResult run_with_limits(const std::function<int()>& act, Deadline deadline, size_t max_bytes) {
   ChildResult finished = run_in_child([&act](const Report&) { return act_with_limits(act); },
-                                      {.captured = true, .max_bytes = 2 * kMostText, .deadline = deadline});
+                                      {.captured = true, .max_bytes = max_bytes, .deadline = deadline});
   if (finished.signal != 0) {
     finished.errors = finished.signal == SIGXCPU
                           ? fmt::format("It ran out of time: the limit is {} s of CPU time.", kMostWork)

@@ -17,7 +17,8 @@ using Deadline = std::chrono::steady_clock::time_point;
 // Calls `act` in a child process, which is killed at the deadline or after two minutes of processor time. The child
 // inherits no open files, and its standard input is empty. Its descendants are killed when it ends. If a signal ends
 // it, `errors` is a sentence about that.
-ChildResult run_with_limits(const std::function<int()>& act, Deadline deadline = Deadline::max());
+ChildResult run_with_limits(const std::function<int()>& act, Deadline deadline = Deadline::max(),
+                            size_t max_bytes = 2 * kMostText);
 
 // Runs a shell command with run_with_limits(). The command is confined like a submitted program, but may write inside
 // the sandbox. Returns "" on success, and otherwise the command's output.

@@ -24,6 +24,7 @@
 #include "harness/session/results/store.h"
 #include "harness/session/run.h"
 #include "harness/settings/schedule_file.h"
+#include "lab/program/feedback.h"
 #include "lab/program/grade_formats.h"
 #include "lab/program/grader.h"
 #include "lab/program/handout.h"
@@ -64,6 +65,7 @@ struct LabFlags {
   int hint = 1;
   std::optional<uint64_t> seed;
   std::string seed_file;
+  std::string feedback;  // a folder; empty: no files are written
   std::string visibility = "after_published";
   int jobs = 0;
   bool solution = false;
@@ -175,15 +177,11 @@ void print_lines(Terminal& terminal, const lab::Lines& lines) {
 
 void print_text(Terminal& terminal, const std::string& text) { print_lines(terminal, lab::indented(text)); }
 
-std::string points_of(const StepGrade& step) {
-  return fmt::format("{}/{}", step.attempt.undecided ? "?" : std::to_string(step.earned()), step.points);
-}
-
 void print_step(Terminal& terminal, const StepGrade& step) {
   const std::string mark = step.attempt.kept        ? terminal.paint(Colour::kGreen, "✓")
                            : step.attempt.undecided ? terminal.paint(Colour::kYellow, "?")
                                                     : terminal.paint(Colour::kRed, "✗");
-  terminal.print_line(fmt::format("  {} {}  {}", mark, points_of(step), step.promise));
+  terminal.print_line(fmt::format("  {} {}  {}", mark, lab::points_of(step), step.promise));
   if (!step.attempt.cost.empty()) print_text(terminal, "     " + step.attempt.cost);
 }
 
@@ -321,7 +319,7 @@ std::expected<std::vector<fs::path>, std::string> find_submissions(const LabFlag
 
 std::string line_of(const Grade& grade, const Exercise& exercise) {
   std::string steps = fmt::format(" {}/1", grade.prediction.empty() ? 0 : 1);
-  for (const StepGrade& each : grade.steps) steps += " " + points_of(each);
+  for (const StepGrade& each : grade.steps) steps += " " + lab::points_of(each);
   if (grade.steps.empty()) steps.clear();
   if (const std::string remark = lab::short_remark_on(grade); !remark.empty()) steps += " " + clip(remark, 70);
   return defused(fmt::format("{:<24} {:>3}/{}  {}", grade.name, grade.earned(), exercise.points(), steps));
@@ -370,6 +368,8 @@ int grade_works(LabFlags flags) {
                     "this machine lacks Landlock (Linux 5.13), so a submission could read your files, and its results "
                     "could quote them. Grade on another machine, or accept that with --unconfined");
   }
+  if (const auto made = flags.feedback.empty() ? Status() : lab::make_feedback_folder(flags.feedback); !made)
+    return complain(kBadArguments, made.error());
   const auto chosen = flags.seed ? lab::PrivateSeed{*flags.seed, {}} : lab::private_seed();
   if (!chosen) return complain(kBadArguments, chosen.error());
   const uint64_t seed = chosen->seed;
@@ -398,6 +398,11 @@ int grade_works(LabFlags flags) {
     print_text(terminal, grades->front().problem);
   }
   if (flags.csv) std::cout << lab::to_csv(*grades, *exercise, seed) << std::flush;
+  if (!flags.feedback.empty()) {
+    if (const auto written = lab::write_feedback(*grades, *exercise, flags.feedback); !written)
+      return complain(kHarnessFailed, written.error());
+    print_text(terminal, "Each submission has a file of feedback in " + shown(flags.feedback) + ".");
+  }
   if (!flags.json) return 0;
   const std::string visibility = seed == lab::kPublicSeed ? "visible" : flags.visibility;
   checkers::List all;
@@ -575,6 +580,7 @@ CarryOut add_lab(CLI::App& app) {
   add_jobs(grade);
   CLI::Option* json = grade->add_flag("--json", f.json, "print the results on standard output in Gradescope's format");
   grade->add_flag("--csv", f.csv, "print the grades on standard output as CSV")->excludes(json);
+  grade->add_option("--feedback", f.feedback, "write a text file for each student into this folder")->type_name("DIR");
   add_visibility(grade);
 
   CLI::App* zip = add("gradescope", "write a Gradescope autograder as a zip file", write_autograder);

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests what a teacher exports: the students' folder, grades as CSV, and Gradescope's autograder.
+# Tests what a teacher exports: the students' folder, grades as CSV, feedback, and Gradescope's autograder.
 # Usage: class_test.sh HARNESS LAB
 # shellcheck source=tests/lab/says.sh
 . "${BASH_SOURCE[0]%/*}/says.sh"
@@ -45,6 +45,21 @@ PYTHON
 "$harness" lab grade 1 class/007 --lab "$lab" --seed 90417 --json >grade.json 2>said
 ! grep "public seed" said || fail "a seed of the teacher's own is called public"
 says 0 '"visibility": "after_published"' cat grade.json
+
+# ---- Feedback
+mkdir -p other/plain
+"$harness" lab grade 1 class/plain class/007 other/plain --lab "$lab" --seed 90417 --feedback for/students >/dev/null 2>&1
+says 0 "7 of 10 points" cat for/students/class_plain.txt
+says 0 "n4 was not the last node that had the item" cat for/students/class_plain.txt
+says 0 "no lab.toml" cat for/students/other_plain.txt
+says 0 "007: 0 of 10 points" cat for/students/007.txt
+says 254 "--feedback said/x" "$harness" lab grade 1 class/plain --lab "$lab" --seed 90417 --feedback said/x
+
+# ---- A name above the first line of a script costs nothing.
+"$harness" lab start 2 --lab "$lab" --solution >/dev/null
+script=$(<02-unique-names/node.py)
+printf '\xEF\xBB\xBF# Ann, group 3\r\n\n%s\n' "$script" >02-unique-names/node.py
+says 0 "✓ 2/2" "$harness" lab check 2 --lab "$lab" --step 1 --time 10m
 
 # ---- Gradescope's autograder, run in a local folder. gradescope_test.sh runs autograders on a fresh system.
 says 254 "nowhere/a.zip" "$harness" lab gradescope 1 nowhere/a.zip --lab "$lab"

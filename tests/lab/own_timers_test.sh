@@ -48,10 +48,20 @@ says 1 "✗ 0/2" "$harness" lab check --time 10m
 first=$("$harness" lab check --time 10m) || true
 says 1 "$first" "$harness" lab check --time 10m
 
-# Without tracing, a wrong clock does not reach time.time(). Stamps from there must not earn the points for wrong clocks.
-"$harness" lab start 21 --lab "$lab" --to "$scratch/stamps" >/dev/null
+# Without tracing, a preloaded library shows a node its clocks. Only a logical clock earns the points for wrong ones.
+untraced_grade() { "$restricted" ptrace "$harness" lab grade 21 . --lab "$lab" --seed 1; }
+"$harness" lab start 21 --lab "$lab" --solution --to "$scratch/stamps" >/dev/null
 cd "$scratch"/stamps/*
-sed -i '/^Node().run()/i import time\nNode.new_stamp = lambda self: [time.time_ns(), self.name]' node.py
-grep -q time_ns node.py
-grades=$("$restricted" ptrace "$harness" lab grade 21 . --lab "$lab" --seed 1 2>&1) || true
-[[ $grades == *"?/3"* && $grades == *"can still read the true time"* ]] || fail "$grades"
+says 0 "9/10" untraced_grade
+cp node.py "$scratch/right.py"
+for clock in time_ns monotonic_ns; do
+  sed "/^Node().run()/i import time\nNode.new_stamp = lambda self: [time.$clock(), self.name]" "$scratch/right.py" >node.py
+  says 1 "A later write was lost" "$restricted" ptrace "$harness" lab check --step 1 --time 10m
+done
+
+# A program that the library does not reach gets no points for them.
+mv node.py real.py
+printf '#!/bin/sh\nexec env -u LD_PRELOAD python3 real.py\n' >node.py
+sed -i 's/monotonic_ns/time_ns/' real.py
+says 0 "?/3" untraced_grade
+says 2 "true time" "$restricted" ptrace "$harness" lab check --time 10m
