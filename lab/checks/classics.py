@@ -1,15 +1,13 @@
 """What the scenarios of exercises 21 to 24 share."""
 
-from typing import Callable
+from scenario import HOUR, YEAR, Json, Run
 
-from scenario import Json, Run
-
-MINUTE, HOUR = 60, 3600
+MINUTE = 60
 CHEAP = 1000  # messages in half a minute; a node that sends more would take long to grade
 
 
 class Classic(Run):
-    """Adds questions that do not wait for their answers, and faults of single links."""
+    """Adds faults of single links, and long waits."""
 
     def __init__(self) -> None:
         self.last_id = 0  # of any message
@@ -23,13 +21,6 @@ class Classic(Run):
             is_client = message["dest"][1:].isdigit() and message["dest"][0] == "c" and message["dest"] != "c0"
             if is_client and isinstance(message.get("body"), dict):
                 self.to_clients.append(message["body"])
-
-    def tell(self, node: str, body: Json) -> Callable[[], Json | None]:
-        """Like ask, but returns at once. The result gives the body of the answer as soon as there is one."""
-        self._asked += 1
-        key = node, str(self._asked)
-        self._orders.setdefault("send", []).append({"dest": node, "body": body | {"msg_id": self._asked}})
-        return lambda: self._answers.get(key)
 
     def links(self) -> list[str]:
         return [f"{a}>{b}" for a in self.nodes for b in self.nodes if a != b]
@@ -48,11 +39,11 @@ class Classic(Run):
         share = self.random.choice([0, 0.2, 0.4, 0.6])
         self.cut(*(link for link in self.links() if self.random.random() < share))
 
-    def outlast_timeouts(self, question: Json, *nodes: str) -> None:
-        """Lets any timeout of these nodes expire: up to two minutes of ticks, and two hours on their clocks.
+    def outlast_timeouts(self, question: Json, *nodes: str, ticks: float = 2 * MINUTE) -> None:
+        """Lets any timeout of these nodes expire: up to `ticks` seconds of ticks, and a year on their clocks.
 
         Paused nodes cost nothing. But a correct timer may make up for every tick that it has missed, and after hours that
-        would exceed the budget of the run. It shows after a short pause, as more messages than in half a minute before.
+        would exceed the budget of the run. It shows after a shorter pause, as more messages than in half a minute before.
         The id of an answer to `question` counts them, also those of the service `clock`, which scenarios do not see.
         """
         def count_messages() -> int:
@@ -63,12 +54,10 @@ class Classic(Run):
         self.sleep(MINUTE / 2)
         usual = count_messages() - start
         if usual < CHEAP:
-            self.sleep(1.5 * MINUTE)
-        for pause in MINUTE, 2 * HOUR:
+            self.sleep(ticks - MINUTE / 2)
+        for pause in MINUTE, 2 * HOUR, YEAR:
             start = count_messages()
-            self.do("pause", *nodes)
-            self.sleep(pause)
-            self.do("resume", *nodes)
+            self.pause_for(pause, *nodes)
             self.sleep(1)
             if count_messages() - start > usual + MINUTE:  # one message for each second of a pause is cheap
                 return

@@ -7,8 +7,8 @@ seen the one before it, and only once it has spread. So all other reads stay out
 import itertools
 from typing import Any
 
-from classics import HOUR, MINUTE, Classic
-from scenario import Failed, play
+from classics import MINUTE, Classic
+from scenario import HOUR, Failed, play
 
 TO_ANSWER, TO_SPREAD = 1, 3
 KEY = "door"
@@ -29,8 +29,11 @@ class Board(Classic):
         self.do("skew-clock", str(round(seconds * 1000)), node)
 
     def write(self, *nodes: str, key: str = KEY) -> list[Any]:
-        """Writes through all these nodes at the same moment, and returns the values."""
-        requests = {node: self.request(f"register.write {key}", node) for node in nodes}
+        """Writes through all these nodes at the same moment, and returns the values.
+
+        Each node has a client of its own, because a client numbers its requests and values.
+        """
+        requests = {node: self.request(f"register.write {key}", node, self.nodes.index(node)) for node in nodes}
         self.wait(lambda: all(each.outcome for each in requests.values()), TO_ANSWER)
         for node, request in requests.items():
             if request.outcome != "ok":
@@ -97,6 +100,18 @@ def fast_clock(run: Board, seconds: str, writes: str = "1") -> None:
         run.settle(run.overwrite(second))
 
 
+def slow_clock(run: Board) -> None:
+    """All clocks of the later writer have lost time, so the time since its start is no better than its wall clock."""
+    for first, second, seconds in ("n1", "n2", 10), ("n2", "n1", 20):
+        run.next_round()
+        run.do("drift-clock", "-900000", second)
+        run.sleep(seconds)
+        run.do("true-clock", second)
+        run.sleep(TO_SPREAD)
+        run.settle(run.overwrite(first))
+        run.settle(run.overwrite(second))
+
+
 def clock_jumps_back(run: Board) -> None:
     """A node that is alone has only itself to order its writes by."""
     run.isolate("n2")
@@ -107,6 +122,16 @@ def clock_jumps_back(run: Board) -> None:
         values = run.overwrite("n2")
     run.sleep(MINUTE)  # it must not give up spreading the last write
     run.settle(values)
+
+
+def long_cut(run: Board) -> None:
+    """No stamp may expire, and no write may be given up."""
+    run.settle(run.overwrite("n1"))
+    run.isolate("n2")
+    values = run.overwrite("n2")
+    run.outlast_timeouts({"type": "read", "key": KEY}, *run.nodes)
+    run.settle(values)
+    run.settle(run.overwrite("n3"))
 
 
 def hearsay(run: Board) -> None:

@@ -121,6 +121,39 @@ class Banks(Classic):
             poorest, *_, richest = sorted(self.balances, key=self.balances.__getitem__)
             self.must_commit(richest, poorest, min(self.balances[richest] - START, START - self.balances[poorest]))
 
+    def keep_busy(self, one: str, other: str, times: int) -> None:
+        """Moves a coin there and back, as long as the coordinator serves these banks. The audit needs no pair that is over."""
+        for _ in range(times):
+            if not (self.gets_through(one, other) and self.gets_through(other, one)):
+                return
+            del self.transfers[-2:]
+
+    def gets_through(self, payer: str, payee: str) -> bool:
+        """A bank may refuse while it is still in the transfer before."""
+        for _ in range(TO_FINISH):
+            transfer = Transfer(self, payer, payee, 1)
+            self.wait(transfer.answer, TO_FINISH)
+            self.sleep(0.05)
+            if transfer.told() is not False:
+                return bool(transfer.told())
+            self.transfers.remove(transfer)
+            self.sleep(1)
+        return False
+
+    def leave_in_doubt(self, bank: str) -> bool:
+        """Cuts the bank off from a transfer that commits. Returns False if no moment of the cut shows that."""
+        self.do("slow-links", "20", f"{bank}>{COORDINATOR}")
+        for step in self.crash_points(COORDINATOR, 5):
+            self.transfer_until(COORDINATOR, step, 5)
+            self.isolate(bank)
+            self.sleep(3)
+            changed = {each for each, value in self.look((PAYER, PAYEE)).items() if value != self.balances[each]}
+            if bank not in changed and (changed or self.transfers[0].told()):
+                return True
+            self.heal()
+            self.audit()
+        return False
+
     def crash_points(self, node: str, amount: int) -> Iterator[int]:
         """Yields the number of each step of the node in a transfer, the last first. Each begins a round."""
         self.must_commit(PAYER, PAYEE, amount)
@@ -153,7 +186,7 @@ def coordinator_crashes(run: Banks, unlucky: str, *options: str) -> None:
         run.cut(f"{COORDINATOR}>{unlucky}")
         run.crash(COORDINATOR, 3 if "hung" in options else 0)
         run.sleep(3)
-        if "hours" in options:
+        if "year" in options:
             run.outlast_timeouts({"type": "balance"}, *run.balances)
         if THIRD not in run.look(run.balances):
             raise run.fail(f"{THIRD} does not answer balance while the coordinator is down, although it is in no transfer.")
@@ -171,8 +204,35 @@ def coordinator_crashes(run: Banks, unlucky: str, *options: str) -> None:
             run.level()
 
 
-def slow_vote(run: Banks) -> None:
+def long_doubt(run: Banks, bank: str, *options: str) -> None:
+    """The other bank has committed. A timeout may also count ticks, or begin with a restart."""
+    if run.leave_in_doubt(bank):
+        run.do("kill", COORDINATOR)
+        if "restarts" in options:
+            run.do("kill", bank)
+            run.restart(bank)
+        run.outlast_timeouts({"type": "balance"}, *run.balances, ticks=2 * MINUTE if options else 12 * MINUTE)
+        run.restart(COORDINATOR)
+        run.heal()
+        run.audit()
+
+
+def busy_coordinator(run: Banks, times: str, *options: str) -> None:
+    """The coordinator must remember a commit through later transfers, any time, and a crash."""
+    if run.leave_in_doubt(PAYEE):
+        if "year" in options:
+            run.outlast_timeouts({"type": "echo", "echo": ""}, *run.nodes, ticks=MINUTE / 2)
+        run.keep_busy(PAYER, THIRD, int(times))
+        run.do("kill", COORDINATOR)
+        run.restart(COORDINATOR)
+        run.heal()
+        run.audit()
+
+
+def slow_vote(run: Banks, network: str = "") -> None:
     """One bank is in doubt for a long time, while the coordinator is alive and has not decided."""
+    if network == "duplicates":
+        run.do("bad-network", "0", "100")
     for slow, seconds in itertools.product((PAYEE, PAYER), (0.7, 1.5, 4, 20)):
         run.next_round()
         run.do("pause", slow)
@@ -196,12 +256,22 @@ def bank_crashes(run: Banks, bank: str, *options: str) -> None:
             if is_cut:
                 run.cut(f"{COORDINATOR}>{bank}")
             run.crash(bank, 0 if is_cut else 0.1)
-            if is_cut and "hours" in options:
+            if is_cut and "year" in options:
                 run.outlast_timeouts({"type": "balance"}, *(node for node in run.nodes if node != bank))
             run.restart(bank)
             Transfer(run, *((PAYER, THIRD) if bank == PAYER else (THIRD, PAYEE)), START)
             run.audit()
             run.level()
+
+
+def bank_hangs(run: Banks, bank: str) -> None:
+    """Each message comes again while the bank's disk has not answered. Then the crash loses what the bank has written."""
+    run.do("bad-network", "0", "100")
+    for step in run.crash_points(bank, 5):
+        run.transfer_until(bank, step, 5)
+        run.crash(bank, 3)
+        run.restart(bank)
+        run.audit()
 
 
 def refusals(run: Banks) -> None:
@@ -216,12 +286,16 @@ def refusals(run: Banks) -> None:
     run.level()
 
 
-def late_message(run: Banks) -> None:
-    """Each message to a bank in turn is held back until its repetition has ended the transfer."""
+def late_message(run: Banks, *options: str) -> None:
+    """Each message to a bank in turn is held back until its repetition has ended the transfer, or for much longer."""
     for step in run.crash_points(PAYEE, 10):
         run.transfer_until(PAYEE, step, 10)
         run.do("hold-messages", "*", f"{COORDINATOR}>{PAYEE}", "once")
         run.sleep(TO_FINISH)
+        if "restarts" in options:
+            run.keep_busy(PAYEE, THIRD, 6)
+            run.crash(PAYEE, 0)
+            run.restart(PAYEE)
         run.do("pass-messages")
         run.audit()
         run.level()

@@ -1,9 +1,9 @@
 """The checks with which every scenario of exercises 18 to 20 ends."""
 
 from dynamo_cluster import TO_NOTICE, TO_SETTLE, Cluster, listed
-from scenario import Failed
+from scenario import HOUR, YEAR, Failed
 
-MINUTE, HOUR = 60, 3600
+MINUTE = 60
 
 
 def ending(run: Cluster) -> None:
@@ -33,22 +33,22 @@ def age(run: Cluster) -> None:
     """Lets whatever can expire do so, before the partition ends. Paused nodes cost nothing, and their clocks move on.
 
     A correct timer may make up for every tick that it has missed, and after hours that would exceed the budget of the run. It
-    shows in the first minute, as a burst of far more messages than the nodes send afterwards.
+    shows after a shorter pause, as a burst of far more messages than the nodes send afterwards.
     """
+    burst = pause_all(run, MINUTE)
     start = count_messages(run)
-    pause_all(run, MINUTE)
-    burst = count_messages(run) - start
     run.sleep(TO_NOTICE)
-    afterwards = count_messages(run) - start - burst
-    if burst <= MINUTE + 4 * afterwards:  # one message for each second of a pause is cheap
-        pause_all(run, 2 * HOUR)
+    cheap = MINUTE + 4 * (count_messages(run) - start)  # one message for each second of the first pause is cheap
+    if burst <= cheap and pause_all(run, 2 * HOUR) <= cheap:
+        pause_all(run, YEAR)
 
 
-def pause_all(run: Cluster, seconds: float) -> None:
-    run.do("pause", *run.nodes)
-    run.sleep(seconds)
-    run.do("resume", *run.nodes)
+def pause_all(run: Cluster, seconds: float) -> int:
+    """Returns the number of messages in the second after it."""
+    start = count_messages(run)
+    run.pause_for(seconds, *run.nodes)
     run.sleep(1)
+    return count_messages(run) - start
 
 
 def count_messages(run: Cluster) -> int:

@@ -1,7 +1,7 @@
 """The scenarios of exercise 23. n1 is the lock service, n2 the store, and clients ask the other nodes."""
 
-from classics import HOUR, Classic
-from scenario import Failed, Json, Request, play
+from classics import Classic
+from scenario import HOUR, Failed, Json, Request, play
 
 LOCK, STORE, FIRST, SECOND = "n1", "n2", "n3", "n4"
 TO_ADD = 10
@@ -20,15 +20,66 @@ def listed(lines: set[str]) -> str:
     return f"[{', '.join(sorted(lines))}]" if len(lines) <= 6 else f"of {len(lines)} lines"
 
 
+class StoreAudit:
+    """Follows the store's messages, and notices a put that has undone an earlier one, even if somebody repairs that later.
+
+    A put that has nothing new may be a repetition, which a store may confirm without carrying it out. It counts only if the
+    store hands out its file afterwards.
+    """
+
+    def __init__(self) -> None:
+        self.stored: set[str] = set()  # the lines of all puts that the store has confirmed
+        self.puts: dict[tuple[str, str], set[str]] = {}  # their lines, by worker and msg_id
+        self.outdated: list[tuple[str, set[str], set[str]]] = []  # the worker of a put, its lines, and those that it lacked
+        self.gets: dict[tuple[str, str], int] = {}  # by worker and msg_id: how many outdated puts had arrived before
+        self.violation = ""  # the first
+
+    def on_step(self, step: Json) -> None:
+        for message in step["received"]:
+            if type_of(message) == "put":
+                lines = self.puts[message["src"], str(message["body"].get("msg_id"))] = lines_of(message["body"])
+                if self.stored - lines:
+                    self.outdated.append((message["src"], lines, self.stored - lines))
+            elif type_of(message) == "get":
+                self.gets.setdefault((message["src"], str(message["body"].get("msg_id"))), len(self.outdated))
+        for message in step["sent"]:
+            if type_of(message) in ("put_ok", "get_ok") and "in_reply_to" in message["body"]:
+                self.on_answer(message["dest"], message["body"])
+
+    def on_answer(self, worker: str, body: Json) -> None:
+        request = worker, str(body["in_reply_to"])
+        if body["type"] == "put_ok" and (lines := self.puts.get(request)):
+            if lines - self.stored and self.stored - lines:
+                self.note(worker, lines, self.stored - lines)
+            self.stored |= lines
+        elif body["type"] == "get_ok" and (shown := lines_of(body)):
+            for writer, lines, lacking in self.outdated[:self.gets.get(request, 0)]:
+                if lines == shown:
+                    self.note(writer, lines, lacking)
+
+    def note(self, worker: str, lines: set[str], lacking: set[str]) -> None:
+        self.violation = self.violation or (
+            f"The store has accepted an outdated put: {STORE} took the file {listed(lines)} from {worker}, although it had "
+            f"confirmed a put with the line {min(lacking)}, which that file lacks. Writing the line again does not undo that.")
+
+
 class Office(Classic):
     def __init__(self) -> None:
+        self.audit = StoreAudit()
         super().__init__()
         self.additions: dict[str, tuple[str, Request]] = {}  # by element: the worker and the request
         self.since = 0.0  # when the present round began
         self.sleep(0.01)
 
+    def on_step(self, step: Json) -> None:
+        super().on_step(step)
+        if step["node"] == STORE:
+            self.audit.on_step(step)
+
     def begin(self, worker: str) -> Request:
-        element = str(101 + len(self.additions))
+        """The lines go up and down, so that they cannot serve as tokens."""
+        count = len(self.additions)
+        element = str(101 + count if count < 2 else 1001 - count)
         self.additions[element] = worker, self.request(f"set.add {KEY} {element}", worker)
         return self.additions[element][1]
 
@@ -88,6 +139,8 @@ class Office(Classic):
         if lines and writer is None:
             raise Failed(f"The store has changed the file itself: a read returns the file {listed(lines)}, which no worker has "
                          f"sent to {STORE} as the value of a put. A store may only keep a file, or refuse it.", since=self.since)
+        if self.audit.violation:
+            raise Failed(self.audit.violation, since=self.since)
 
     def cause(self, element: str, puts: list[Json]) -> str:
         accepted = {(each["dest"], str(each["body"].get("in_reply_to"))) for each in self.sent if type_of(each) == "put_ok"}
@@ -125,6 +178,16 @@ def late_put(run: Office) -> None:
         for _ in range(3):
             run.add(FIRST)
         run.sleep(1)
+
+
+def put_after_a_year(run: Office) -> None:
+    """The store must not forget whom it has fenced off."""
+    run.delay_put(FIRST)
+    run.add(SECOND)
+    run.outlast_timeouts({"type": "read"}, LOCK, STORE, SECOND)
+    run.do("pass-messages")
+    run.sleep(0.1)
+    run.do("resume", FIRST)
 
 
 def own_late_put(run: Office) -> None:
@@ -191,6 +254,19 @@ def between(run: Office, store: str = "runs") -> None:
     run.do("resume", SECOND)
 
 
+def overlap(run: Office) -> None:
+    """The old holder's first get arrives after that of its successor, so its whole addition is quick, and in between."""
+    run.do("hold-messages", "get", f"{FIRST}>{STORE}")
+    run.begin(FIRST)
+    run.must_send("get", FIRST, STORE)
+    run.do("pause", FIRST)
+    run.pause_after_get(SECOND)
+    run.do("pass-messages")
+    run.do("resume", FIRST)
+    run.wait(lambda: len(run.open) < 2, 0.1)
+    run.do("resume", SECOND)
+
+
 def store_restarts(run: Office) -> None:
     run.pause_after_get(FIRST)
     run.add(SECOND)
@@ -214,6 +290,17 @@ def lock_restarts(run: Office, disk: str = "works") -> None:
     run.reboot(LOCK, disk == "hangs")
     run.add(SECOND)
     run.do("resume", FIRST)
+
+
+def many_restarts(run: Office) -> None:
+    """Tokens that begin at a random number in each life are in order after one restart by luck, but not after ten."""
+    for _ in range(10):
+        run.since = run.now
+        run.pause_after_get(FIRST)
+        run.reboot(LOCK)
+        run.add(SECOND)
+        run.do("resume", FIRST)
+        run.check_file()
 
 
 def wrong_clocks(run: Office) -> None:

@@ -406,6 +406,7 @@ def uncommitted_entries(run: Cluster) -> None:
 
 def unstored_vote(run: Cluster) -> None:
     first, second, voter = run.nodes
+    run.do("bad-network", "0", "100")  # the second copy of the request finds the vote in memory, but not on the disk
     run.candidacy(first, voter)
     run.do("hang-disk", voter)
     run.release()

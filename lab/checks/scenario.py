@@ -13,6 +13,9 @@ from typing import Any, Callable, Iterable, Mapping
 Json = dict[str, Any]
 Condition = Callable[[], object]
 
+HOUR = 3600
+YEAR = 365 * 24 * HOUR
+
 
 class Missed(Exception):
     """The situation that the scenario tests did not come about. That proves nothing, so another seed is tried."""
@@ -51,7 +54,7 @@ class Run:
         self.open: dict[int, Request] = {}  # by client
         self._answers: dict[tuple[str, str], Json] = {}  # to the harness, by node and in_reply_to
         self._senders: dict[int, str] = {}  # by the id of a message
-        self._asked = 2  # init and topology have the first msg_ids
+        self._asked = dict.fromkeys(self.nodes, 2)  # the last msg_id, by node; init and topology have the first two
         self._cuts: list[str] = []
         self._orders: Json = {}
         self._take_turn()
@@ -92,13 +95,18 @@ class Run:
         self.wait(lambda: request.outcome, within)
         return request
 
+    def tell(self, node: str, body: Json) -> Callable[[], Json | None]:
+        """Sends a message that the history does not record. The result gives the body of the answer as soon as there is one."""
+        self._asked[node] += 1
+        key = node, str(self._asked[node])
+        self._orders.setdefault("send", []).append({"dest": node, "body": body | {"msg_id": self._asked[node]}})
+        return lambda: self._answers.get(key)
+
     def ask(self, node: str, body: Json, within: float = 1) -> Json | None:
-        """Sends a message that the history does not record, and returns the body of the answer, if one comes."""
-        self._asked += 1
-        key = node, str(self._asked)
-        self._orders.setdefault("send", []).append({"dest": node, "body": body | {"msg_id": self._asked}})
-        self.wait(lambda: key in self._answers, within)
-        return self._answers.pop(key, None)
+        """Like tell, but waits for the answer, and returns its body if one comes."""
+        answer = self.tell(node, body)
+        self.wait(lambda: answer() is not None, within)
+        return answer()
 
     def restart(self, *nodes: str, within: float = 5) -> None:
         """Starts nodes that were killed, and waits until they have answered init."""
@@ -124,6 +132,17 @@ class Run:
     def sleep(self, seconds: float) -> None:
         """For a time in which something must not happen, or is measured."""
         self.wait(lambda: False, seconds)
+
+    def pause_for(self, seconds: float, *nodes: str) -> None:
+        """A run lasts a week at most. So during a pause of more than a day, all clocks run a thousand times as fast."""
+        self.do("pause", *nodes)
+        if seconds > 24 * HOUR:
+            self.do("drift-clock", "999000000", *self.nodes)
+            self.sleep(seconds / 1000)
+            self.do("true-clock", *self.nodes)
+        else:
+            self.sleep(seconds)
+        self.do("resume", *nodes)
 
     def need(self, condition: Condition, within: float, what: str) -> None:
         """Waits for something that a correct node may also leave undone. `what` completes "It waited for"."""

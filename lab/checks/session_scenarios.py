@@ -1,5 +1,9 @@
-"""The scenarios of exercise 22. They play the clients, which remember their tokens and what they have seen."""
+"""The scenarios of exercise 22. They play the clients, which remember their tokens and what they have seen.
 
+A scenario checks only the promise of its step, so that a server gets those points before it keeps the other promises.
+"""
+
+import itertools
 from typing import Any, Callable
 
 from classics import Classic
@@ -7,6 +11,7 @@ from scenario import Failed, Json, play
 
 TO_ANSWER, TO_SPREAD = 1, 3
 KEY = "g-set"  # the history's name for the board
+OWN_WRITES, MONOTONIC_READS, CAUSAL_DELIVERY = "read your writes", "monotonic reads", "causal delivery"
 
 
 class Board(Classic):
@@ -15,6 +20,7 @@ class Board(Classic):
         self.causes: dict[int, set[int]] = {}  # for each post, those that its author had read or written
         self.authors: dict[int, str] = {}
         self.people: list[Client] = []
+        self.promises = {OWN_WRITES, MONOTONIC_READS, CAUSAL_DELIVERY}  # those that are checked
 
     def client(self, server: str) -> "Client":
         self.people.append(Client(self, len(self.people), server))
@@ -31,6 +37,8 @@ class Board(Classic):
 
     def orphan_in(self, posts: set[int]) -> tuple[int, int] | None:
         """A post that lacks one of its causes, and that cause."""
+        if CAUSAL_DELIVERY not in self.promises:
+            return None
         return next(((post, max(self.causes[post] - posts)) for post in sorted(posts) if self.causes[post] - posts), None)
 
     def glance(self, server: str) -> set[int]:
@@ -70,7 +78,8 @@ class Client:
     def __init__(self, run: Board, number: int, server: str) -> None:
         self.run, self.number, self.server = run, number, server
         self.name = f"process {number}"
-        self.seen: set[int] = set()  # what it has read or written
+        self.written: set[int] = set()
+        self.seen: set[int] = set()  # what it has read
         self.token: Any = None
         self.answer: Callable[[], Json | None] | None = None  # to its resume, while it moves
 
@@ -84,21 +93,21 @@ class Client:
 
     def post(self) -> int:
         post = 1001 + len(self.run.causes)
-        self.run.causes[post], self.run.authors[post] = set(self.seen), self.name
+        self.run.causes[post], self.run.authors[post] = self.written | self.seen, self.name
         self.operate(f"set.add {KEY} {post}", "a post")
-        self.seen.add(post)
+        self.written.add(post)
         return post
 
     def read(self) -> None:
         posts = self.run.posts_in(self.operate(f"set.read {KEY}", "a read"), self.server)
-        for post in sorted(self.seen - posts):
-            if self.run.authors[post] == self.name:
-                raise self.run.fail(f"A client does not see its own post: {self.name} posted {post}, and then read the board "
-                                    f"at {self.server}, which did not have it yet.", post)
+        if OWN_WRITES in self.run.promises and (post := min(self.written - posts, default=0)):
+            raise self.run.fail(f"A client does not see its own post: {self.name} posted {post}, and then read the board "
+                                f"at {self.server}, which did not have it yet.", post)
+        if MONOTONIC_READS in self.run.promises and (post := min(self.seen - posts, default=0)):
             raise self.run.fail(f"A post has disappeared for a client: {self.name} had read {post}, and then read the board at "
                                 f"{self.server}, which did not have it yet.", post)
         self.run.check_order(posts, self.server)
-        self.seen = posts
+        self.seen |= posts
 
     def read_when_there(self, post: int) -> None:
         self.run.must_show(self.server, {post})
@@ -132,7 +141,7 @@ class Client:
     def must_arrive(self, why: str = "all links have worked and the posts have had time to spread") -> None:
         if not self.has_arrived(TO_ANSWER):
             raise self.run.fail(f"A client is kept waiting: {self.server} has not answered the resume of {self.name} within "
-                                f"{TO_ANSWER} s, although {why}.", max(self.seen, default=1001))
+                                f"{TO_ANSWER} s, although {why}.", max(self.written | self.seen, default=1001))
         self.read()
 
 
@@ -146,18 +155,20 @@ def ending(run: Board) -> None:
 
 
 def own_post(run: Board, then: str = "") -> None:
+    run.promises = {OWN_WRITES}
     run.isolate("n2")
     client = run.client("n1")
     client.post()
     client.move("n2")
     client.read_if_admitted()
-    if then == "hours":
+    if then == "waits":
         run.outlast_timeouts({"type": "read"}, *run.nodes)
         client.read_if_admitted()
 
 
 def busy_server(run: Board) -> None:
     """The new server has more posts than the client has seen, and later ones, but not the same."""
+    run.promises = {OWN_WRITES}
     client, local = run.client("n1"), run.client("n2")
     run.must_show("n2", {client.post()})
     run.isolate("n2")
@@ -173,6 +184,7 @@ def busy_server(run: Board) -> None:
 
 def seen_post(run: Board, last: str) -> None:
     """The post comes from a third server. The token is that of a read, or of a post after it."""
+    run.promises = {MONOTONIC_READS}
     run.cut("n1>n2", "n3>n2")
     client = run.client("n1")
     post = run.client("n3").post()
@@ -184,8 +196,53 @@ def seen_post(run: Board, last: str) -> None:
     client.read_if_admitted()
 
 
+def two_posts(run: Board) -> None:
+    """The client has read two concurrent posts. Its new server has only one: the older or newer, the first or last to arrive."""
+    run.promises = {MONOTONIC_READS}
+    authors = {server: run.client(server) for server in ("n3", "n4")}
+    client = run.client("n1")
+    for posting, arriving in itertools.product(itertools.permutations(authors), repeat=2):
+        run.connect(["n2", "n4"])
+        posts = {server: authors[server].post() for server in posting}
+        run.must_show("n2", {posts["n4"]})
+        for server in arriving:
+            run.connect(["n1", server])
+            client.read_when_there(posts[server])
+        client.move("n2")
+        client.read_if_admitted()
+        ending(run)
+        client.move("n1")
+        client.must_arrive()
+
+
+def second_move(run: Board) -> None:
+    """The token of the second server must cover what the client has brought along."""
+    run.isolate("n3")
+    client = run.client("n1")
+    run.must_show("n2", {client.post()})
+    run.sleep(TO_SPREAD)
+    client.move("n2")
+    client.must_arrive("it shows every post that the client's last server had")
+    client.move("n3")
+    client.read_if_admitted()
+
+
+def unrelated_post(run: Board, then: str = "") -> None:
+    """An older post that nobody has seen holds up neither a newer one, nor its author."""
+    run.promises = set()
+    run.isolate("n3")
+    run.client("n3").post()
+    client = run.client("n1")
+    run.must_show("n2", {client.post()})
+    if then == "moves":
+        run.sleep(TO_SPREAD)
+        client.move("n2")
+        client.must_arrive("it shows every post that the client's last server had")
+
+
 def reply(run: Board, depth: str = "1", network: str = "") -> None:
     """The question never reaches the last server. Neither does a copy that the others pass on before they reply."""
+    run.promises = {CAUSAL_DELIVERY}
     last = run.nodes[-1]
     if network == "duplicates":
         run.do("bad-network", "0", "100")
@@ -205,6 +262,7 @@ def reply(run: Board, depth: str = "1", network: str = "") -> None:
 
 def two_questions(run: Board) -> None:
     """The reply has two causes that know nothing of each other. The one that its server got first is missing."""
+    run.promises = {CAUSAL_DELIVERY}
     run.cut("n1>n4", "n1>n2")
     replier = run.client("n3")
     for server in "n1", "n2":
@@ -217,6 +275,7 @@ def two_questions(run: Board) -> None:
 
 def overtaking(run: Board) -> None:
     """The last post of a client arrives before the earlier ones, whose messages were lost."""
+    run.promises = {CAUSAL_DELIVERY}
     client = run.client("n1")
     for _ in range(2):
         run.isolate("n1")
@@ -229,7 +288,11 @@ def overtaking(run: Board) -> None:
 
 
 def no_needless_wait(run: Board) -> None:
-    """A server that has all that a client has seen admits it, even if it is cut off, and while others wait."""
+    """A server that has all that a client has seen admits it, even if it is cut off, and while others wait.
+
+    Those have both written and read what it lacks, so a server with either session guarantee lets them wait.
+    """
+    run.promises = {MONOTONIC_READS}
     early, first, second = (run.client(server) for server in ("n1", "n1", "n3"))
     early.post()
     run.sleep(TO_SPREAD)
@@ -237,7 +300,7 @@ def no_needless_wait(run: Board) -> None:
     run.sleep(TO_SPREAD)
     run.isolate("n2")
     for client in first, second:
-        client.post()
+        client.read_when_there(client.post())
         client.move("n2")
         client.read_if_admitted(0.5)
     early.move("n2")

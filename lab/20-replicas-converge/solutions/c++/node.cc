@@ -66,7 +66,7 @@ class Node : public Protocol {
     r_ = body["r"];
     w_ = body["w"];
     sloppy_ = body["sloppy"];
-    asked_ = message["id"];  // exceeds every msg_id that this node used before a restart
+    asked_ = message["id"];  // a random number after a restart, so that no msg_id is used twice
     // [18] begin
     for (const std::string& node : nodes_) {
       for (int token = 0; token < kTokens; ++token) ring_[hash_of({node, token})] = node;

@@ -96,7 +96,7 @@ type node struct {
 func (n *node) init(m message) {
 	n.name, n.nodes = m.Body.text("node_id"), decode[[]string](m.Body["node_ids"])
 	n.n, n.r, n.w, n.sloppy = m.Body.number("n"), m.Body.number("r"), m.Body.number("w"), m.Body["sloppy"] == true
-	n.asked = m.ID // exceeds every msg_id that this node used before a restart
+	n.asked = m.ID // a random number after a restart, so that no msg_id is used twice
 	// [18] begin
 	n.hints = map[string]table{} // [19]
 	for _, each := range n.nodes {

@@ -62,7 +62,7 @@ function init(message) {
   name = body.node_id;
   nodes = body.node_ids;
   quorums = { n: body.n, r: body.r, w: body.w, sloppy: body.sloppy };
-  asked = message.id; // exceeds every msg_id that this node used before a restart
+  asked = message.id; // a random number after a restart, so that no msg_id is used twice
   // [18] begin
   for (const node of nodes) {
     for (let token = 0; token < TOKENS; token++) ring.push({ place: hashOf([node, token]), node });

@@ -64,7 +64,7 @@ class Node(Protocol):
         body = message["body"]
         self.name, self.nodes = body["node_id"], body["node_ids"]
         self.n, self.r, self.w, self.sloppy = body["n"], body["r"], body["w"], body["sloppy"]
-        self.asked = message["id"]  # exceeds every msg_id that this node used before a restart
+        self.asked = message["id"]  # a random number after a restart, so that no msg_id is used twice
         self.ring = sorted((hash_of([node, token]), node) for node in self.nodes for token in range(TOKENS))  # [18]
         self.hints = {node: {} for node in self.nodes}  # [19]
         # [before 20] self.reply(message, {"type": "init_ok"})

@@ -27,7 +27,7 @@ class Node(Retrying):
     def init(self, message: Body) -> None:
         """The first message, also after a restart."""
         self.name = message["body"]["node_id"]
-        self.asked = message["id"]  # exceeds every msg_id that this node used before a restart
+        self.asked = message["id"]  # a random number after a restart, so that no msg_id is used twice
 
         def loaded(answer: Body) -> None:
             self.saved = answer.get("value", self.saved)

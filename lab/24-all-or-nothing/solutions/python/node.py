@@ -16,6 +16,7 @@ MAX_BALANCE = 200
 # [before 24] PATIENCE_MS = 2000  # how long a bank keeps its account locked for one transfer
 INQUIRY_MS = 500  # [24]
 ABORTED = 14  # the code of the error
+OF_BANKS = "balance", "finished", "prepared"  # stories show all else that the coordinator saves
 
 
 class Node(Retrying):
@@ -35,7 +36,7 @@ class Node(Retrying):
     def init(self, message: Body) -> None:
         """The first message, also after a restart."""
         self.name = message["body"]["node_id"]
-        self.asked = message["id"]  # exceeds every msg_id that this node used before a restart
+        self.asked = message["id"]  # a random number after a restart, so that no msg_id is used twice
 
         def loaded(answer: Body) -> None:
             self.saved = answer.get("value", self.saved)
@@ -58,7 +59,7 @@ class Node(Retrying):
     def state(self) -> Body:
         """What stories and failure.html show of this node."""
         if self.name == COORDINATOR:
-            return {"decision": self.decision}
+            return {"decision": self.decision} | {name: self.saved[name] for name in self.saved if name not in OF_BANKS}
         return {"balance": self.saved["balance"], "prepared": self.locked_for()}
 
     # ---- The coordinator
