@@ -13,7 +13,7 @@ namespace harness::maelstrom {
 namespace {
 
 constexpr unsigned char kClockLibrary[] = {
-#include "clock_library_image.inc"
+#include <clock_library_image.inc>
 };
 constexpr const char* kNameOfPage = "shown-clocks";
 
