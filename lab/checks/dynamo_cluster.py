@@ -54,6 +54,7 @@ class Cluster(Run):
         self.asked: set[tuple[str, str]] = set()  # the keys of requests, with the nodes that got them
         # Until the first fault: by item and node, how it first got there. That is a sender, or "disk" if the node stored it.
         self.arrivals: dict[tuple[str, str], str] = {}
+        self.ages_a_year = False  # only a few scenarios do, because those faults would crowd the stories of all
         super().__init__()
         self.idle_customers = list(range(len(CROWD), self.clients))
         self.need(lambda: self.n, 1, "init")

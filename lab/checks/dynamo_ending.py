@@ -39,7 +39,7 @@ def age(run: Cluster) -> None:
     start = count_messages(run)
     run.sleep(TO_NOTICE)
     cheap = MINUTE + 4 * (count_messages(run) - start)  # one message for each second of the first pause is cheap
-    if burst <= cheap and pause_all(run, 2 * HOUR) <= cheap:
+    if burst <= cheap and pause_all(run, 2 * HOUR) <= cheap and run.ages_a_year:
         pause_all(run, YEAR)
 
 

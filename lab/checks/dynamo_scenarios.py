@@ -101,6 +101,7 @@ def late_addition(run: Cluster) -> None:
 
 
 def long_absence(run: Cluster) -> None:
+    run.ages_a_year = True
     key, (absent, via, _), _ = run.new_cart()
     item = run.add_to_remove(key, via)
     run.converge("a write without any fault")
@@ -146,6 +147,7 @@ def too_few(run: Cluster) -> None:
 
 
 def read_repair(run: Cluster) -> None:
+    run.ages_a_year = True
     key, homes, _ = run.new_cart()
     for stale, via, *_ in rotations(homes):
         run.connect(run.others(stale))
@@ -175,6 +177,7 @@ def next_mention(key: str, messages: list[Json], dest: str) -> Condition:
 
 def slow_home(run: Cluster) -> None:
     """The stale home's answers come last. It coordinates a read only if no other coordinator asks it."""
+    run.ages_a_year = True
     key, homes, _ = run.new_cart()
     for stale, via, *_ in rotations(homes):
         miss_write(run, key, stale, via)
@@ -193,6 +196,7 @@ def slow_home(run: Cluster) -> None:
 
 def late_repair(run: Cluster) -> None:
     """A repair is held back until its home has got a newer write."""
+    run.ages_a_year = True
     key, homes, _ = run.new_cart()
     for stale, via, other in rotations(homes):
         miss_write(run, key, stale, via)
@@ -269,6 +273,7 @@ def missed_home(run: Cluster) -> None:
 
 def only_copy(run: Cluster) -> None:
     """W is 1, so no second hint hides the loss of one. The other nodes return one by one."""
+    run.ages_a_year = True
     keys = run.new_carts(4)
     holder = run.others(*run.homes[keys[0]])[0]
     items = [run.add_to_remove(key, holder) for key in keys]
