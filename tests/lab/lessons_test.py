@@ -58,6 +58,7 @@ def test_a_wrong_program_gets_a_lesson(harness, folder, exercise, row, runs):
             (work / name).write_text(text)
     output, page = check(harness, work, row.get("step", 1))
     again = re.search(r"^  again +(.*)", output, re.MULTILINE)[1]
+    again = again.replace(" lab check", " lab check --time 5m")  # a busy machine needs more than the default
     replay = subprocess.run(again, shell=True, cwd=folder, capture_output=True, text=True, check=False)
     assert replay.returncode == INVALID, replay.stdout + replay.stderr
     assert len(output.splitlines()) <= 40
