@@ -17,6 +17,10 @@ size_t weight_of(const RunSettings& run) {
   return lines_of(*run.schedule) * 1000 + nemesis::to_text(*run.schedule).size() + schedule_header(run).size();
 }
 
+ptrdiff_t crash_points_of(const RunSettings& run) {
+  return std::ranges::count_if(run.schedule->faults, [](const FaultEvent& fault) { return fault.point.has_value(); });
+}
+
 }  // namespace
 
 std::vector<FaultEvent> at_their_actual_times(std::vector<FaultEvent> faults, const checkers::History& history) {
@@ -50,7 +54,9 @@ Shrunk shrink(const RunSettings& failing, const StillFails& still_fails, const S
   do {
     removal.make_short();
     if (options.runs_are_slow) {
+      const ptrdiff_t points = crash_points_of(trial.settings());
       simplify_lines(trial);
+      if (crash_points_of(trial.settings()) < points) removal.take_lines_away();  // some only led to such a point
       simplify_at_once(trial);
       shorten_tour(trial);
       continue;
