@@ -179,7 +179,7 @@ std::vector<Brought> counters_and_sets() {
       {"SetWhoseReadsAreNested", "invalid", "lost", done(0, "add", "11") + done(1, "read", "nil", "[[11]]")},
       {"LogOfACounterThatCatchesUp", "unknown", "does not mark final reads",
        logged(0, "add", "4") + logged(1, "read", "0") + logged(1, "read", "4") + logged(0, "read", "4")},
-      {"LogOfACounterThatStaysBehind", "invalid", "stale read",
+      {"LogOfACounterThatStaysBehind", "invalid", "lost increment",
        logged(0, "add", "4") + logged(1, "read", "0") + logged(1, "read", "0") + logged(0, "read", "4")},
       {"LogOfACounterThatIsCutOff", "unknown", "does not mark final reads",
        logged(0, "add", "4") + logged(1, "read", "0") + "0\t:invoke\t:read\tnil\n"},
