@@ -56,10 +56,10 @@ std::vector<std::string> left_out_of(const checkers::Judgement& judgement) {
 }
 
 // Returns no names unless each failure has one.
-std::vector<FailureClass> trusted_names(const Played& played, const RunSettings& settings,
-                                        const std::vector<FailureClass>& trusted) {
+std::vector<FailureClass> trusted_names(const std::vector<FailureClass>& failures, const Played& played,
+                                        const RunSettings& settings, const std::vector<FailureClass>& trusted) {
   std::vector<FailureClass> names;
-  for (const FailureClass& failure : leading_failures(with_symptoms(played))) {
+  for (const FailureClass& failure : failures) {
     const auto name = std::ranges::find_if(trusted, [&](const FailureClass& each) {
       return have_same_symptom(each, failure) && (!each.symptom || has_effects_of(each, settings, played));
     });
@@ -132,10 +132,13 @@ SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uin
   if (!origin.empty()) std::erase_if(report.evidence, [](const auto& each) { return each.second.tested == 0; });
   if (report.failures.empty() || !strategy.learns()) return report;
   report.moments.clear();  // a replay of its beginning might only fail again
-  if (auto names = trusted_names(*played, settings, earlier.found); !may_replay && !names.empty()) {
-    report.failures = std::move(names);
-    report.crashes.clear();
-    return report;
+  const std::vector<FailureClass> leading = leading_failures(with_symptoms(*played));
+  if (!may_replay) {
+    if (auto names = trusted_names(leading, *played, settings, earlier.found); !names.empty()) {
+      report.failures = std::move(names);
+      report.crashes.clear();
+      return report;
+    }
   }
   std::map<FailureClass, std::string> crashes;
   for (size_t i = 0; i < report.failures.size(); ++i) crashes[report.failures[i]] = report.crashes[i];
@@ -145,7 +148,7 @@ SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uin
     for (const FailureClass& each : report.failures) report.crashes.push_back(crashes[each]);
   };
   report.stage = kNaming;
-  set_failures(leading_failures(with_symptoms(*played)));
+  set_failures(leading);
   so_far(report);
   take_processor_times();
   Replays replays(settings, system, *played);
