@@ -109,6 +109,7 @@ warm_sources(checkers
   durability/key_ends.cc
   durability/list_end.cc
   durability/recovery.cc
+  durability/resumption.cc
   durability/register_end.cc
   durability/tour.cc
   findings/anomaly.cc
@@ -122,6 +123,7 @@ warm_sources(checkers
   judge/judge.cc
   judge/other_readings.cc
   judge/promises.cc
+  judge/rules.cc
   kinds/bank.cc
   kinds/counter.cc
   kinds/election.cc

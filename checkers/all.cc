@@ -4,6 +4,7 @@
 #include "checkers/cluster/election.h"
 #include "checkers/cluster/fault_effects.h"
 #include "checkers/cluster/messages.h"
+#include "checkers/judge/rules.h"
 #include "checkers/collections/checks.h"
 #include "checkers/collections/etcd.h"
 #include "checkers/collections/kafka.h"
@@ -147,6 +148,10 @@ const std::vector<Checker>& table_of_checkers() {
        .check = check_assertions,
        .scope = kEveryRun,
        .has_material = has_assertions},
+      {.info = {kRules, "the rules of a target file hold; each gets a row of its own"},
+       .check = check_program_of_rules,
+       .scope = kEveryRun,
+       .has_material = lacks_answer_of_rules},
       {.info = {"logs", "no line of a node's log matches a pattern given with --log-pattern"},
        .check = check_logs,
        .scope = kEveryHistory,

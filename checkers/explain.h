@@ -22,6 +22,9 @@ std::string join(const std::vector<std::string>& words, std::string_view separat
 inline constexpr size_t kListed = 100;
 // Cuts `text` to at most 200 characters.
 std::string excerpt(std::string text);
+// Leaves out what differs between two messages from one place in a program: folders, and words with digits, such as
+// times and addresses.
+std::string stable_words(const std::string& message);
 
 // Describes an operation, for example `process 3's add of {"item":"milk",…} to "cart:17" (events 12 and 15, 1.204 s to
 // 1.310 s)`.

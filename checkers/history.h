@@ -109,6 +109,7 @@ struct TestInfo {
   std::optional<Guarantees> guarantees = {};
   bool needs_faults = false;                       // the run is unknown unless one of its faults had an effect
   std::vector<std::string> nemeses_left_out = {};  // those that `all` could not use, each as "NAME (why)"
+  std::vector<std::string> backends = {};          // further nodes, which serve no clients and are no replicas
 
   bool has(std::string_view capability) const;
 };

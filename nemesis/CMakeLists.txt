@@ -33,7 +33,8 @@ cold_sources(nemesis
   faults/terminate.cc
   faults/upgrade.cc
   nemesis.cc
-  partitions.cc)
+  partitions.cc
+  roles.cc)
 target_link_libraries(nemesis PUBLIC workloads PRIVATE fmt::fmt)
 # all.cc holds the table of nemeses. It is an object file of its own, so that a program can link a different table.
 set_source_files_properties(all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -15,11 +15,9 @@ struct CallWords {
   std::string_view name, present, past;
 };
 // In the order of CrashPoint::Call.
-constexpr CallWords kCallWords[] = {{"write", "write to", "wrote to"},
-                                    {"sync", "sync", "synced"},
-                                    {"rename", "rename", "renamed"},
-                                    {"unlink", "remove", "removed"},
-                                    {"answer", "answer", "answered"}};
+constexpr CallWords kCallWords[] = {{"write", "write to", "wrote to"}, {"sync", "sync", "synced"},
+                                    {"rename", "rename", "renamed"},   {"unlink", "remove", "removed"},
+                                    {"answer", "answer", "answered"},  {"send", "send to", "sent to"}};
 
 std::string ordinal(int number) {
   const int last = number % 100 / 10 == 1 ? 0 : number % 10;
@@ -45,10 +43,11 @@ std::expected<std::optional<CrashPoint>, std::string> take_crash_point(std::vect
   const auto* call = std::ranges::find(kCallWords, word == words.end() ? "" : *word++, &CallWords::name);
   if (call == std::end(kCallWords)) {
     return std::unexpected(fmt::format(
-        "{0}: expected write, sync, rename, unlink or answer, as in \"{0} sync\" or \"{0} 3rd write wal/*\"", *first));
+        "{0}: expected write, sync, rename, unlink, answer or send, as in \"{0} sync\" or \"{0} 3rd write wal/*\"",
+        *first));
   }
   point.call = static_cast<CrashPoint::Call>(call - kCallWords);
-  if (word != words.end() && point.call != CrashPoint::Call::kAnswer) point.file = *word++;
+  if (word != words.end() && !point.is_message()) point.file = *word++;
   if (word != words.end())
     return std::unexpected(
         fmt::format("expected the end of the line after \"{}\", but got \"{}\"", to_words(point), *word));
@@ -71,6 +70,7 @@ std::string CrashSite::name() const {
 std::string describe(const CrashPoint& point, const std::string& node) {
   const CallWords& words = kCallWords[static_cast<int>(point.call)];
   const std::string object = point.call == CrashPoint::Call::kAnswer ? "a client"
+                             : point.call == CrashPoint::Call::kSend ? "another node"
                              : point.file.empty()                    ? "its disk"
                              : point.file == "."                     ? "its data folder"
                                                                      : point.file;

@@ -11,7 +11,7 @@
 namespace nemesis {
 
 struct CrashPoint {
-  enum class Call { kWrite, kSync, kRename, kUnlink, kAnswer };
+  enum class Call { kWrite, kSync, kRename, kUnlink, kAnswer, kSend };  // to a client; to another node
   bool is_after = false;
   Call call = Call::kWrite;
   std::string file = {};  // relative to {data}. In a schedule it is a pattern, and empty for any file
@@ -21,7 +21,8 @@ struct CrashPoint {
   // False if another point stands for this one: nobody has learnt anything before an answer, and a crash after a write
   // is one before the next call.
   bool is_distinct() const { return call == Call::kAnswer ? is_after : !is_after || call != Call::kWrite; }
-  bool changes_files() const { return call != Call::kSync && call != Call::kAnswer; }  // as a kill leaves them
+  bool is_message() const { return call == Call::kAnswer || call == Call::kSend; }
+  bool changes_files() const { return call != Call::kSync && !is_message(); }  // as a kill leaves them
   // Whether a crash here leaves the same files as one at `next`, which a node has reached without waiting.
   bool leads_to(const CrashPoint& next) const {
     return is_after && (call == Call::kRename || call == Call::kUnlink) && !next.is_after && next.call != Call::kAnswer;

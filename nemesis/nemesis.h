@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "nemesis/roles.h"
 #include "nemesis/schedule.h"
 
 namespace nemesis {
@@ -47,6 +48,8 @@ struct Settings {
   Millis least_rest{0};
   bool same_disks = false;  // the same nodes lose their disks each time, because nothing shows when a loss is repaired
   bool removes_members = true;  // if false, members only join and leave
+  std::vector<Role> roles = {};
+  std::vector<std::string> aimed_nodes = {};  // if there are any, `aim` is "one", and chooses among these
 };
 
 class ScheduleBuilder;

@@ -41,6 +41,11 @@ size_t one_or_minority(size_t count, Random& random) { return random.below(2) ==
 Nodes aimed(const Settings& settings, const Nodes& candidates, size_t count, Random& random) {
   const size_t all = settings.nodes.size();
   if (settings.aim == kLeader) return {std::string(kLeader)};
+  if (!settings.aimed_nodes.empty()) {
+    Nodes named = candidates;
+    std::erase_if(named, [&](const std::string& node) { return !std::ranges::contains(settings.aimed_nodes, node); });
+    return choose(named, std::min<size_t>(1, named.size()), random);
+  }
   if (settings.aim == "one") count = 1;
   if (settings.aim == "minority") count = largest_minority(all);
   if (settings.aim == "majority") count = all / 2 + 1;

@@ -64,7 +64,7 @@ void leave_out_files(const std::vector<Assertion>& files, Result& result) {
 Witness witness_of_assertion(const Assertion& assertion, Nanos time) {
   const std::vector<std::string> nodes(assertion.process.empty() ? 0 : 1, assertion.process);
   Witness witness = prove(Anomaly::kFailedAssertion, {}, failure_of(assertion, time), {.replicas = nodes});
-  witness.signature = assertion.name;
+  witness.signature = assertion.signature();
   return witness;
 }
 
@@ -76,6 +76,7 @@ Value Assertion::to_value() const {
                     {"process", process},
                     {"details", details}};
   if (source != Source::kStore) value.set("source", kAssertionSources[static_cast<size_t>(source)]);
+  if (!message.empty()) value.set("message", message);
   return value;
 }
 
@@ -84,8 +85,10 @@ Assertion Assertion::in(const Value& value) {
   const auto* source = std::ranges::find(kAssertionSources, value["source"].string());
   return {value["name"].string(),
           found == std::end(kAssertionStates) ? State::kUndecided : static_cast<State>(found - kAssertionStates),
-          value["process"].string(), value["details"].string(),
-          source == std::end(kAssertionSources) ? Source::kStore : static_cast<Source>(source - kAssertionSources)};
+          value["process"].string(),
+          value["details"].string(),
+          source == std::end(kAssertionSources) ? Source::kStore : static_cast<Source>(source - kAssertionSources),
+          value["message"].string()};
 }
 
 std::string failed_assertion_in(const Event& event) {

@@ -28,7 +28,9 @@ struct Assertion {
   std::string process = {};  // a node, a sidecar, or "client"
   std::string details = {};
   Source source = Source::kStore;
+  std::string message = {};  // if one name stands for several checks: which failed, in words that every run has
 
+  std::string signature() const { return message.empty() ? name : name + ": " + message; }
   Value to_value() const;
   static Assertion in(const Value& value);
 };

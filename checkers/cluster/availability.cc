@@ -164,9 +164,26 @@ class Seconds {
   std::vector<Share> shares_;
 };
 
-// Adds a finding for each node that did not answer the harness's probe request after the last fault. Returns the number
-// of nodes that were probed.
-int64_t judge_probes(const CheckerInput& input, Findings& findings) {
+// The harness cannot undo damage that a node has copied within its files. Such a node may refuse to start for ever.
+bool refuses_damaged_files(const Event& probe, const CheckerInput& input) {
+  const std::string& node = probe.value["node"].string();
+  const auto damages_it = [&node](const Event* fault) {
+    return (fault->f == "flip-bit" || fault->f == "truncate-file") &&
+           std::ranges::contains(fault->value["nodes"].list(), Value(node));
+  };
+  const auto exit = std::ranges::find_last_if(
+      input.history.exits, [&](const NodeExit& each) { return each.node == node && each.time < probe.time; });
+  const auto is_later_start = [&](const Event* fault) {
+    return effect_of(*fault) == Effect::kUp && !fault->fields["done"].boolean() && fault->time > exit.front().time &&
+           fault->time < probe.time && std::ranges::contains(fault->value["nodes"].list(), Value(node));
+  };
+  return !exit.empty() && !exit.front().expected && std::ranges::any_of(input.operations.faults(), damages_it) &&
+         std::ranges::none_of(input.operations.faults(), is_later_start);
+}
+
+// Adds a finding for each node that did not answer the harness's probe request after the last fault, or adds the node
+// to `damaged`. Returns the number of nodes that were probed.
+int64_t judge_probes(const CheckerInput& input, Findings& findings, std::vector<std::string>& damaged) {
   int64_t probed = 0;
   std::set<std::string> perhaps_gone;  // nodes whose leave or removal returned an error, but may still have happened
   for (const Event* event : input.operations.faults()) {
@@ -178,6 +195,10 @@ int64_t judge_probes(const CheckerInput& input, Findings& findings) {
     ++probed;
     const Value& probe = event->value;
     if (probe["answered"] == probe["asked"]) continue;
+    if (refuses_damaged_files(*event, input)) {
+      damaged.push_back(probe["node"].string());
+      continue;
+    }
     findings.add([&] {
       return prove(
           Anomaly::kNodeRefusesService, {},
@@ -293,7 +314,8 @@ Result check_availability(const CheckerInput& input) {
   if (by_place.size() > 1) result.summary += " (" + join(shares, "; ") + ")";
 
   Findings silent;
-  const int64_t probed = judge_probes(input, silent);
+  std::vector<std::string> damaged;
+  const int64_t probed = judge_probes(input, silent, damaged);
   if (probed > 0) result.evidence.push_back({"nodes asked once all faults were over", probed});
   if (all.all == 0) {
     result.verdict = Verdict::kUnknown;
@@ -317,6 +339,11 @@ Result check_availability(const CheckerInput& input) {
   }
   if (probed > 0 && silent.count() == 0 && result.verdict == Verdict::kReported)
     result.conclude({"nodes asked after the last fault", probed});
+  if (!damaged.empty()) {
+    result.summary += fmt::format("; {} did not start again after damage to its files", join(damaged));
+    result.doubt(Unknown::kLostDisks,
+                 "run again: a node may copy damage within its files, where the harness cannot undo it");
+  }
   if (silent.count() > 0 && !input.starved()) {
     result.summary += fmt::format("; {} did not answer at the end of the run", count(silent.count(), "node"));
     if (const auto dead = dead_members_that_quorums_need(input); dead.empty()) {

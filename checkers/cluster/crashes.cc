@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include <sstream>
 #include "checkers/cluster/checks.h"
 #include "checkers/cluster/disk_exits.h"
 #include "checkers/cluster/signatures.h"
@@ -61,30 +60,6 @@ Text explained(const NodeExit& exit) {
 }
 
 }  // namespace
-
-std::string stable_words(const std::string& message) {
-  const auto is_of_word = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c > 127; };
-  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
-  std::vector<std::string> kept;
-  std::istringstream tokens(message);
-  bool has_time = false;
-  for (std::string token; tokens >> token;) {
-    // Before the time of day, a log line has only its date, its process and the like.
-    const bool is_time =
-        std::ranges::count(token, ':') == 2 && token.find_first_not_of("0123456789:.,") == std::string::npos;
-    if (is_time && !std::exchange(has_time, true) && !tokens.eof()) kept.clear();
-    token.erase(0, token.rfind('/') + 1);
-    std::string rest;
-    for (auto at = token.begin(); at != token.end();) {
-      const auto end = std::max(at + 1, std::find_if_not(at, token.end(), is_of_word));
-      if (std::none_of(at, end, is_digit)) rest.append(at, end);
-      at = end;
-    }
-    if (rest == token || std::ranges::any_of(rest, is_of_word)) kept.push_back(rest);
-  }
-  std::erase(kept, "");
-  return excerpt(join(kept, " "));
-}
 
 bool is_witness_of(const Witness& witness, const NodeExit& exit) {
   return witness.kind() == anomaly_of(exit) && witness.signature == signature_of(exit);

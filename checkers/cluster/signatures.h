@@ -10,10 +10,6 @@
 
 namespace checkers {
 
-// Leaves out what differs between two messages from one place in a program: folders, and words with digits, such as
-// times and addresses.
-std::string stable_words(const std::string& message);
-
 // Whether the checker `crashes` would report this exit with the anomaly and the signature of `witness` (crashes.cc).
 bool is_witness_of(const Witness& witness, const NodeExit& exit);
 

@@ -4,6 +4,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
+#include <sstream>
+#include <utility>
 
 #include "checkers/findings/stored.h"
 #include "checkers/semantics/semantics.h"
@@ -114,6 +117,30 @@ Value quantiles(std::vector<int64_t>& samples) {
     from = at;
   }
   return out;
+}
+
+std::string stable_words(const std::string& message) {
+  const auto is_of_word = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c > 127; };
+  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+  std::vector<std::string> kept;
+  std::istringstream tokens(message);
+  bool has_time = false;
+  for (std::string token; tokens >> token;) {
+    // Before the time of day, a log line has only its date, its process and the like.
+    const bool is_time =
+        std::ranges::count(token, ':') == 2 && token.find_first_not_of("0123456789:.,") == std::string::npos;
+    if (is_time && !std::exchange(has_time, true) && !tokens.eof()) kept.clear();
+    token.erase(0, token.rfind('/') + 1);
+    std::string rest;
+    for (auto at = token.begin(); at != token.end();) {
+      const auto end = std::max(at + 1, std::find_if_not(at, token.end(), is_of_word));
+      if (std::none_of(at, end, is_digit)) rest.append(at, end);
+      at = end;
+    }
+    if (rest == token || std::ranges::any_of(rest, is_of_word)) kept.push_back(rest);
+  }
+  std::erase(kept, "");
+  return excerpt(join(kept, " "));
 }
 
 }  // namespace checkers

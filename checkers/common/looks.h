@@ -16,6 +16,7 @@ inline constexpr std::string_view kMeasurementRecord = "measurement";
 inline constexpr std::string_view kMessagesRecord = "messages";    // how many messages Maelstrom's nodes have sent
 inline constexpr std::string_view kSkippedRecord = "skipped";      // a fault that could not be carried out
 inline constexpr std::string_view kAssertionRecord = "assertion";  // see cluster/assertions.h
+inline constexpr std::string_view kRuleRecord = "rule";            // see judge/rules.h
 // The files that the store wrote where power cuts do not reach.
 inline constexpr std::string_view kOutsideFilesRecord = "outside-files";
 
@@ -23,7 +24,7 @@ inline constexpr std::string_view kOutsideFilesRecord = "outside-files";
 constexpr bool is_look(std::string_view f) {
   return f == kTableRecord || f == kProbeRecord || f == kWriteProbeRecord || f == kMeasurementRecord ||
          f == kMessagesRecord || f == kSkippedRecord || f == kAssertionRecord || f == kOutsideFilesRecord ||
-         f == kTourStopRecord;
+         f == kTourStopRecord || f == kRuleRecord;
 }
 
 }  // namespace checkers

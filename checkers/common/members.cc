@@ -31,6 +31,7 @@ std::vector<std::string> members_at_end(const History& history) {
 
 std::vector<std::string> members_ever(const History& history) {
   std::vector<std::string> members = history.test.nodes;
+  members.append_range(history.test.backends);
   for (const Event& event : history.events) {
     if (event.process != kNemesisProcess || effect_of(event) != Effect::kJoins) continue;
     for (const Value& node : event.value["nodes"].list()) {

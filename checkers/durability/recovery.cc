@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <ranges>
 #include <set>
 
 #include "checkers/common/effects.h"
@@ -12,6 +13,7 @@
 #include "checkers/common/members.h"
 #include "checkers/common/starved.h"
 #include "checkers/durability/key_ends.h"
+#include "checkers/durability/resumption.h"
 #include "checkers/durability/tour.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
@@ -108,24 +110,43 @@ Witness unanswered_witness(const std::string& key, const KeyRecovery& recovery, 
                 .also = failures});
 }
 
-Witness read_only_witness(const Event& probe, Heal heal) {
+Witness read_only_witness(const Event& probe, Heal heal, bool is_of_one_kind) {
   std::vector<std::string> nodes, errors;
   for (const auto& [node, error] : probe.value["errors"].map()) {
     nodes.push_back(node);
     errors.push_back(fmt::format("{}: {}", node, excerpt(error.string())));
   }
+  const std::string& f = probe.value["f"].string();
+  const Text what = is_of_one_kind
+                        ? Text(
+                              "No \"{}\" succeeds at the end of the run.\nSuch operations had succeeded before, and "
+                              "all keys could be read.\nThey",
+                              f)
+                        : Text(
+                              "The store accepts no writes at the end of the run.\nAll keys could be read, but no "
+                              "node acknowledged a write.\nWrites");
   return prove(Anomaly::kWritesAreRefused, {},
-               Text("The store accepts no writes at the end of the run.\nAll keys could be read, but no node "
-                    "acknowledged a write.\nWrites were still failing {} {}.\nThe last \"{}\" got these errors: {}.",
-                    duration(probe.time - heal.time), heal.since, probe.value["f"].string(), join(errors, "; ")),
+               what + Text(" were still failing {} {}.\nThe last \"{}\" got these errors: {}.",
+                           duration(probe.time - heal.time), heal.since, f, join(errors, "; ")),
                {.events = {probe.index}, .replicas = nodes});
 }
 
-// After the final reads, the harness tries one more write. If no node acknowledged that write, this returns the event
-// that says so. Otherwise it returns null.
+// After the final reads, the harness tries more writes. This returns the record of the first that no node acknowledged,
+// or null.
 const Event* refused_write(const CheckerInput& input) {
-  const Event* probe = input.operations.last_record(kWriteProbeRecord);
-  return probe != nullptr && probe->value["node"].is_null() ? probe : nullptr;
+  const std::vector<const Event*>& records = input.operations.faults();
+  const auto probe = std::ranges::find_if(
+      records, [](const Event* each) { return each->f == kWriteProbeRecord && each->value["node"].is_null(); });
+  return probe == records.end() ? nullptr : *probe;
+}
+
+// The kinds of a custom workload that have not succeeded since the last fault, and that the harness did not repeat.
+std::vector<std::string> untried_kinds(const Operations& operations) {
+  auto kinds = unresumed_operations(operations);
+  for (const Event* record : operations.faults()) {
+    if (record->f == kWriteProbeRecord) kinds.erase(record->value["f"].string());
+  }
+  return kinds | std::views::keys | std::ranges::to<std::vector>();
 }
 
 // The phase "heal" is recorded only after the harness has waited for the nodes, which may be much later.
@@ -195,7 +216,10 @@ void note_unread(const CheckerInput& input, const std::set<std::string>& answeri
       result.leave_out(Gap::kWritesAfterRestart, std::ssize((*restart)->value["nodes"].list()));
   }
   const KindRules& rules = rules_of(input.history.test);
-  if (rules.opaque) result.leave_out(Gap::kWritesAfterFaults, std::ssize(answering));
+  if (rules.opaque) {
+    for (const std::string& f : untried_kinds(input.operations))
+      result.leave_out(Gap::kOperationsAfterFaults, 1, "\"" + f + "\"");
+  }
   const int64_t heals = std::max<int64_t>(1, std::ranges::count(input.history.phases, "heal", &Phase::name));
   result.leave_out(Gap::kSettleTime, std::ssize(input.history.final_read_rounds()) - heals);
   if (rules.exclusive) return result.leave_out(Gap::kHeldLocks, other_keys);
@@ -282,10 +306,19 @@ Result check_recovery(const CheckerInput& input) {
                                  count(answered + unanswered, "key"), join(first), named.size() > kNamed ? ", …" : "");
     note_excuse();
   } else if (const Event* probe = refused_write(input)) {
-    result.summary = fmt::format("{} could still be read at the end of the run, but no node accepted a write",
-                                 count(answered, "key"));
+    const bool is_of_one_kind = rules_of(input.history.test).opaque;
+    const std::string& f = probe->value["f"].string();
+    result.summary = fmt::format("{} could still be read at the end of the run, but no node accepted {}",
+                                 count(answered, "key"), is_of_one_kind ? "\"" + f + "\" any more" : "a write");
     note_excuse();
-    if (!excuse && probe->time >= limit) findings.add([&] { return read_only_witness(*probe, heal); });
+    if (is_of_one_kind && !probe->value["must_succeed"].boolean()) {
+      result.doubt(Unknown::kUnclearMeaning,
+                   fmt::format("under [workload], set may_fail = [] if a healthy system must accept \"{0}\" again, or "
+                               "may_fail = [\"{0}\"] if it may go on refusing it",
+                               f));
+    } else if (!excuse && probe->time >= limit) {
+      findings.add([&] { return read_only_witness(*probe, heal, is_of_one_kind); });
+    }
   } else if (answered == 0) {
     result.summary = "no final read succeeded";
   } else if (is_cut_short(input.history)) {

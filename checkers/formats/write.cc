@@ -108,6 +108,7 @@ Value to_value(const TestInfo& test) {
   const bool fits = test.seed <= static_cast<uint64_t>(std::numeric_limits<int64_t>::max());
   out.set("seed", fits ? Value(static_cast<int64_t>(test.seed)) : Value(std::to_string(test.seed)));
   out.set("nodes", list_of(test.nodes));
+  if (!test.backends.empty()) out.set("backends", list_of(test.backends));
   out.set("replicas", test.replicas);
   out.set("read_quorum", test.read_quorum);
   out.set("write_quorum", test.write_quorum);

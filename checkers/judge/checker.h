@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <vector>
 
 #include "checkers/input.h"
@@ -21,7 +22,7 @@ struct Checker {
   };
 
   CheckerInfo info;
-  Result (*check)(const CheckerInput&) = nullptr;
+  std::function<Result(const CheckerInput&)> check = nullptr;
   Scope scope = Scope::kOfKinds;
   bool only_linearizable = false;  // the checker judges only runs of linearizable stores
   bool only_by_name = false;       // the checker runs only if the user names it

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "checkers/judge/rules.h"
 #include "checkers/explain.h"
 #include "checkers/findings/stored.h"
 #include "checkers/judge/advice.h"
@@ -149,11 +150,16 @@ Draft run_wanted(const CheckerInput& input) {
     unexcused.emplace(input.history, std::move(how));
   }
   Draft draft{input.data_type, {}};
+  const std::vector<std::string>& only = input.options.only;
+  for (const std::string& rule : names_of_rules(input.operations)) {
+    if (only.empty() || contains(only, rule) || contains(only, kRules))
+      draft.results.push_back(run_checker(checker_of_rule(rule), input, std::nullopt));
+  }
   for (const Checker& checker : table_of_checkers()) {
     if (wanted(checker, input)) draft.results.push_back(run_checker(checker, input, unexcused));
   }
   const TestInfo& test = input.history.test;
-  if (input.options.only.empty() && !test.workload.empty()) demand_every_promise(test, draft.results);
+  if (only.empty() && !test.workload.empty()) demand_every_promise(test, draft.results);
   for (Result& result : draft.results) {
     complete(result);
     add_advice(input, result);

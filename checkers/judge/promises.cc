@@ -209,7 +209,7 @@ std::vector<Promise> promises_of_checkers(const KindRules& rules) {
   std::vector<Promise> promises;
   for (const Checker& checker : table_of_checkers()) {
     // The guarantees of the checker `durability` depend on the settings.
-    if (checker.check != check_durability && std::ranges::count(rules.checkers, checker.info.name) > 0)
+    if (checker.info.name != "durability" && std::ranges::count(rules.checkers, checker.info.name) > 0)
       promises.push_back({std::string(checker.info.name), Status::kPromised, std::string(checker.info.promise)});
   }
   return promises;

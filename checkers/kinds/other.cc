@@ -14,12 +14,17 @@ std::optional<Recognition> recognise_etcd(const Samples& samples) {
   return std::nullopt;
 }
 
+// Without a model, only the user's rules check the operations.
+std::vector<Promise> promises_of_model(const TestInfo& test, const Promises& promises, const PromiseLimits& limits) {
+  return promises.guarantees.linearizable() ? only_linearizable(test, promises, limits) : std::vector<Promise>();
+}
+
 }  // namespace
 
 KindRules custom() {
   return {.name = "custom",
           .checkers = {"linearizable"},
-          .promises = only_linearizable,
+          .promises = promises_of_model,
           .imported = {{.name = "program", .checkers = {"linearizable"}, .packs = true}},
           .opaque = true};
 }

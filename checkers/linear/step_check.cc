@@ -217,12 +217,26 @@ class StepCheck {
     const Text conclusion("{} {} returned an impossible result at {}, when {} could have held {}.",
                           owner_of(*cited.back().operation), cited.back().operation->f(), moment(stuck.returned),
                           name.is_null() ? "the state" : Text(name), possible_states(model, answer));
-    return prove(
+    Witness witness = prove(
         Anomaly::kNoOrder, cited,
         Text(
             "The history is linearizable until {0} returns, but no order of the operations explains the result of {0}.",
             letter(cited.size() - 1)),
         {.conclusion = conclusion, .gist = conclusion});
+    if (input_.options.step_model == nullptr) return witness;
+    const std::string rule = broken_rule(stuck, answer);
+    if (!rule.empty()) witness.add_steps(Text("The model says: {}", rule));
+    witness.signature = rule.empty() ? cited.back().operation->f() : stable_words(rule);
+    return witness;
+  }
+
+  // What the user's model calls the refusal of this operation, in the first state that was possible; or "".
+  std::string broken_rule(const Item& stuck, const SearchAnswer& answer) {
+    if (answer.states.empty()) return "";
+    const List call{table_.values_of(answer.states.front()).front(),
+                    split_.operations.values[static_cast<size_t>(stuck.needs)]};
+    const std::optional<List> words = model_.call("broken_rule", List(1, call));
+    return words ? excerpt(words->front().string()) : "";
   }
 
   // For a history whose answers fit every state: how many of its first distinct answers could have been wrong at all.

@@ -16,7 +16,17 @@
 namespace harness {
 namespace {
 
-// Makes a file in memory, which is used instead of a pipe so that writer and reader never block each other.
+// The program can open this pipe again to write, as /dev/stdout, but not to read.
+std::expected<PipeEnds, std::string> write_only_pipe() {
+  auto pipe = open_pipe();
+  if (!pipe) return pipe;
+  fcntl(pipe->reader.get(), F_SETFL, O_NONBLOCK);
+  fchmod(pipe->writer.get(), S_IWUSR | S_IWGRP | S_IWOTH);
+  return pipe;
+}
+
+}  // namespace
+
 std::expected<Fd, std::string> input_file(const std::string& name, const std::string& content) {
   Fd file = content.empty() ? open_to_read("/dev/null") : Fd(memfd_create(name.c_str(), MFD_CLOEXEC));
   if (!file) return errno_error("opening the input of " + name);
@@ -29,17 +39,6 @@ std::expected<Fd, std::string> input_file(const std::string& name, const std::st
   lseek(file.get(), 0, SEEK_SET);
   return file;
 }
-
-// The program can open this pipe again to write, as /dev/stdout, but not to read.
-std::expected<PipeEnds, std::string> write_only_pipe() {
-  auto pipe = open_pipe();
-  if (!pipe) return pipe;
-  fcntl(pipe->reader.get(), F_SETFL, O_NONBLOCK);
-  fchmod(pipe->writer.get(), S_IWUSR | S_IWGRP | S_IWOTH);
-  return pipe;
-}
-
-}  // namespace
 
 std::expected<Command, std::string> Command::start(const Options& options) {
   const std::string name = options.argv.empty() ? "a command" : std::filesystem::path(options.argv.front()).filename();

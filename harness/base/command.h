@@ -69,6 +69,9 @@ class Command {
   Capture output_, errors_;
 };
 
+// Makes a file in memory for the standard input of the program `name`. Unlike a pipe, it blocks neither side.
+std::expected<Fd, std::string> input_file(const std::string& name, const std::string& content);
+
 // Starts a command and finishes it.
 std::expected<std::string, std::string> run_command(const Command::Options& options);
 

@@ -53,7 +53,7 @@ class Debugging {
       : flags_(flags), settings_(settings), system_(system) {}
 
   int at_time(std::chrono::milliseconds time) const {
-    const std::string node = flags_.node.empty() ? "n1" : flags_.node;
+    const std::string node = flags_.node.empty() ? node_names(settings_).front() : flags_.node;
     servers::Inspector inspector = inspector_of(system_.traits(), [&node](const NodeMoment& moment) {
       return moment.kind == NodeMoment::Kind::kAlarm && moment.process == node;
     });
@@ -144,7 +144,7 @@ std::string why_not_debuggable(const DebugFlags& flags, const RunSettings& setti
     return "only a store with a target file can be stopped for gdb. For the built-in store and for Maelstrom's nodes, "
            "harness story shows what each node did";
   }
-  const std::vector<std::string> nodes = node_names(settings.nodes + settings.cluster.spares);
+  const std::vector<std::string> nodes = node_names(settings);
   const auto is_meant = [&flags](const std::string& node) {
     return flags.node == node || flags.node == storage_of(node);
   };

@@ -18,6 +18,7 @@
 #include "harness/report/wording.h"
 #include "harness/run/base/node_log.h"
 #include "harness/run/injection/leader_search.h"
+#include "harness/run/phases/rules.h"
 #include "harness/run/replicas/convergence.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/repeatable.h"
@@ -131,7 +132,9 @@ class TargetCheck {
     }
     for (const auto& trial : trials) {
       for (const checkers::Dump& dump : dumps) trial->recorder.add(dump);
-      if (auto kept = trial->read_and_judge(terminal); !kept) return kept;
+      trial->read();
+      if (auto tried = try_rules(*trial, terminal); !tried) return tried;
+      if (auto kept = trial->judge(terminal); !kept) return kept;
     }
     for (const auto& [node, log] : session_.testbed().logs()) {
       const std::string report = crash_report(log, system_.traits().log_findings);
@@ -207,11 +210,12 @@ class TargetCheck {
                              .cas = check.system_.can(Capability::kCas),
                              .many_sets = true,
                              .draw = start_draws(run.workload, check.system_.traits().workload_program)})),
-          model(rules_of(data_of(run)).opaque ? start_model(check.system_.traits().model_program) : nullptr),
+          model(start_model(run.workload, check.system_.traits().model_program)),
           recorder(test_info(run, check.system_), loop),
-          operations(*workload, static_cast<size_t>(run.nodes)),
+          roster(check.hosts_.hosts(), serving_nodes(run)),
+          operations(*workload, static_cast<size_t>(serving_nodes(run))),
           clients(loop, check.session_.environment().connector, check.system_, check.hosts_.hosts(), *workload,
-                  operations, recorder, {.concurrency = 1, .cluster = run.cluster}) {}
+                  operations, recorder, {.concurrency = 1, .cluster = run.cluster, .roster = &roster}) {}
 
     // Runs the trial operations. Fails if some kind of operation never succeeds on any node.
     Tried operate() {
@@ -221,7 +225,7 @@ class TargetCheck {
       recorder.phase("main");
       clients.start();
       loop.run_until(
-          [this] { return Signals::interrupted() || clients.counts().done() >= kOperations * settings.nodes; },
+          [this] { return Signals::interrupted() || clients.counts().done() >= kOperations * serving_nodes(settings); },
           loop.now() + kLimit);
       clients.stop();
       wait();
@@ -244,14 +248,17 @@ class TargetCheck {
       return {};
     }
 
-    Tried read_and_judge(Terminal& terminal) {
+    void read() {
       recorder.phase("final-reads");
       clients.final_reads(workload->written_keys());
       wait();
+    }
+
+    Tried judge(Terminal& terminal) {
       recorder.phase("end");
       const auto history = recorder.finish();
       if (!history) return trouble(kHarnessFailed, history.error());
-      if (!model && finds_nothing(*history)) {
+      if (!rules_of(data_of(settings)).opaque && finds_nothing(*history)) {
         return trouble(kBadArguments, fmt::format("{}: every read came back empty, despite the writes. Check that "
                                                   "[client] takes the value from the right part of the reply",
                                                   settings.workload));
@@ -281,9 +288,25 @@ class TargetCheck {
     const std::unique_ptr<workloads::Workload> workload;
     const std::shared_ptr<checkers::StepModel> model;
     Recorder recorder;
+    const Roster roster;
     InTurn operations;
     Clients clients;
   };
+
+  // With several workloads, the rules would find data that the history does not explain.
+  Tried try_rules(Trial& trial, Terminal& terminal) {
+    if (!system_.can(Capability::kRules) || workloads_.size() > 1) return {};
+    std::set<std::string> names;
+    for (checkers::Event& record :
+         ask_rules(session_.environment(), system_, trial.settings.cluster, trial.recorder.settled())) {
+      if (record.value["error"].is_string())
+        return trouble(kBadArguments, "[rules]: " + record.value["error"].string());
+      names.insert(record.value["rule"].string());
+      trial.recorder.add(std::move(record));
+    }
+    terminal.print_line(fmt::format("  {}  {}", pad("[rules]", 12), fmt::join(names, ", ")));
+    return {};
+  }
 
   // The check tries only what a store declares. Returns nothing unless that includes an answer to `dump`.
   std::vector<checkers::Dump> dump_replicas() {

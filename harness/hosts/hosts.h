@@ -92,6 +92,7 @@ class Hosts : public nemesis::FaultTarget {
 };
 
 // Sees what the processes of a simulated database do. Each function may be null, and only the last changes the run.
+// `on_call` leaves out what nodes send each other.
 struct NodeObserver {
   std::function<void(const std::string& node, const nemesis::CrashPoint&)> on_call = nullptr;
   std::function<bool(const FileEffect&)> spares = nullptr;  // true keeps a fault from having this effect

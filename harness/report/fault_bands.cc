@@ -251,6 +251,7 @@ std::vector<std::string> effects_in_words(const FaultBand& band) {
 
 std::vector<std::string> nodes_of(const checkers::History& history) {
   std::vector<std::string> nodes = history.test.nodes;
+  nodes.append_range(history.test.backends);
   std::set<std::string> known(nodes.begin(), nodes.end());
   std::set<std::string> others;
   for (const Event& event : history.events) {

@@ -115,12 +115,17 @@ std::string where(const checkers::Witness& witness) {
   return witness.replicas.empty() ? "" : fmt::format(" on {}", fmt::join(witness.replicas, ", "));
 }
 
+// "The cart checker", or "The rule billed-once". The result has a witness.
+std::string subject_for(const checkers::Result& result, const std::string& name) {
+  return "The " + name + (result.witnesses.front().kind() == checkers::Anomaly::kBrokenRule ? "" : " checker");
+}
+
 // One line for each checker that saw the same as the leading one. Their proofs are in the report and in results.json.
 void print_others(Terminal& terminal, const Finding& finding, const checkers::TestInfo& test) {
   if (!finding.others.empty()) terminal.print_line("\n  On the same keys or operations:");
   for (const checkers::Result* other : finding.others) {
     const checkers::Witness& witness = other->witnesses.front();
-    const std::string line = fmt::format("The {} checker {} too ({}): {}", shown_name(other->checker, test),
+    const std::string line = fmt::format("{} {} too ({}): {}", subject_for(*other, shown_name(other->checker, test)),
                                          other->verdict == Verdict::kInvalid ? "found a violation" : "saw an anomaly",
                                          witness.title(), witness.proof.conclusion.str());
     terminal.print_line("     " + wrap(on_one_line(line), 5, terminal.width()));
@@ -130,7 +135,7 @@ void print_others(Terminal& terminal, const Finding& finding, const checkers::Te
 void print_witnesses(Terminal& terminal, const checkers::Result& result, const std::string& name) {
   const bool invalid = result.verdict == Verdict::kInvalid;
   const int width = terminal.width();
-  heading(terminal, fmt::format("The {} checker {}", name,
+  heading(terminal, fmt::format("{} {}", subject_for(result, name),
                                 invalid ? "found a violation" : "saw an anomaly, but reached no verdict"));
   if (!result.promise.empty())
     terminal.print_line("  " +

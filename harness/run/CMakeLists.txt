@@ -39,6 +39,7 @@ cold_sources(harness_lib
   phases/node_exits.cc
   phases/probe.cc
   phases/recovery.cc
+  phases/rules.cc
   phases/startup.cc
   phases/tour.cc
   phases/write_probe.cc)

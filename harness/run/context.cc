@@ -23,9 +23,8 @@ namespace {
 std::unique_ptr<Operations> operations_of(const RunContext& run, const nemesis::Schedule& schedule) {
   const RunSettings& settings = run.settings;
   if (settings.schedule || settings.no_load) {
-    return std::make_unique<ListedOperations>(
-        *run.workload, schedule.operations, settings.concurrency,
-        node_names(settings.nodes + settings.cluster.spares, settings.programs.first_node));
+    return std::make_unique<ListedOperations>(*run.workload, schedule.operations, settings.concurrency,
+                                              node_names(settings));
   }
   const CalmStart calm = calm_start_of(settings);
   std::vector<nemesis::Span> idle = {{Millis(0), calm.length}};
@@ -33,16 +32,16 @@ std::unique_ptr<Operations> operations_of(const RunContext& run, const nemesis::
     idle.push_back({outage->from + calm.fault_delay, outage->to + calm.fault_delay});
   std::vector<nemesis::Burst> bursts = settings.bursts;
   for (nemesis::Burst& burst : bursts) burst = {burst.from + calm.length, burst.to + calm.length, burst.rate};
-  return std::make_unique<DrawnOperations>(*run.workload,
-                                           DrawnOperations::Options{.clients = settings.concurrency,
-                                                                    .nodes = static_cast<size_t>(settings.nodes),
-                                                                    .rate = settings.rate,
-                                                                    .seed = settings.cluster.seed,
-                                                                    .time_step = run.plan.time_step,
-                                                                    .send_ahead = settings.send_ahead,
-                                                                    .settle_time = calm.settle_time,
-                                                                    .idle = std::move(idle),
-                                                                    .bursts = std::move(bursts)});
+  return std::make_unique<DrawnOperations>(
+      *run.workload, DrawnOperations::Options{.clients = settings.concurrency,
+                                              .nodes = static_cast<size_t>(serving_nodes(settings)),
+                                              .rate = settings.rate,
+                                              .seed = settings.cluster.seed,
+                                              .time_step = run.plan.time_step,
+                                              .send_ahead = settings.send_ahead,
+                                              .settle_time = calm.settle_time,
+                                              .idle = std::move(idle),
+                                              .bursts = std::move(bursts)});
 }
 
 Clients::Options client_options(RunContext& run) {
@@ -76,7 +75,7 @@ void add_fault_handlers(RunContext& run) {
   }
   faults.add(std::make_unique<CustomFaults>(faults, run.environment, run.settings.cluster.faults.custom,
                                             std::move(custom_commands), run.system.traits().starts_within));
-  faults.add(run.plan.member_handler(run));
+  if (run.settings.cluster.roles.empty()) faults.add(run.plan.member_handler(run));  // it restarts only the roster
   faults.add(std::make_unique<AckerKills>(faults));
   faults.add(std::make_unique<Terminations>(faults, run.environment, run.system.traits().stops_within));
 }
@@ -92,7 +91,7 @@ RunContext::RunContext(Inputs inputs)
       recorder(inputs.recorder),
       watcher(std::move(inputs.watcher)),
       workload(new_workload()),
-      roster(environment.hosts.hosts(), settings.cluster.spares),
+      roster(environment.hosts.hosts(), serving_nodes(settings)),
       replicas(loop, environment.connector, system, environment.hosts.hosts(), roster, plan.ping_timeout,
                plan.load.layout == workloads::CartLayout::kSegregated),
       operations(operations_of(*this, inputs.schedule)),

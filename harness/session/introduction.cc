@@ -35,6 +35,12 @@ static std::string durability_text(const RunSettings& settings) {
 }
 
 std::string cluster_text(const RunSettings& settings, const System& system) {
+  if (!settings.cluster.roles.empty()) {
+    const bool has_only_rules = rules_of(data_of(settings)).opaque && !settings.cluster.linearizable();
+    return fmt::format("{} of {}, {}", fmt::join(node_names(settings), ", "), system.name(),
+                       has_only_rules ? "expected to keep its rules"
+                                      : system.describe(settings.cluster, data_of(settings)).front().text);
+  }
   return fmt::format("{} {} of {}, {}{}", settings.nodes, settings.nodes == 1 ? "node" : "nodes",
                      settings.cluster.program.empty() ? std::string(system.name()) : "your program",
                      system.describe(settings.cluster, data_of(settings)).front().text, durability_text(settings));

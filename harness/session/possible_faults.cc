@@ -22,9 +22,11 @@ std::vector<std::string> nemeses_that_draw(nemesis::FaultEvent::Action action, s
 
 std::expected<nemesis::Schedule, std::string> schedule_of(const RunSettings& settings) {
   if (settings.schedule) return *settings.schedule;
-  if (settings.given_faults) return nemesis::Schedule{"", *settings.given_faults, {}, settings.given_tour};
-  auto drawn = nemesis::draw_schedule(nemesis_settings(settings));
-  if (drawn) drawn->tour = settings.given_tour;
+  auto drawn = settings.given_faults ? nemesis::Schedule{"", *settings.given_faults, {}}
+                                     : nemesis::draw_schedule(nemesis_settings(settings));
+  if (!drawn) return drawn;
+  drawn->tour = settings.given_tour;
+  nemesis::fit_to_roles(drawn->faults, settings.cluster.roles);
   return drawn;
 }
 

@@ -241,7 +241,7 @@ checkers::Judgement Session::judge(const checkers::History& history, size_t thre
   Workers workers(threads);
   lend_machine(how, workers);
   how.time_budget = settings_.time_budget;
-  if (rules_of(data_of(settings_)).opaque) how.step_model = start_model(system_.traits().model_program);
+  if (auto model = start_model(settings_.workload, system_.traits().model_program)) how.step_model = std::move(model);
   // If ctrl-C has ended the run, the checkers must still run on its history.
   if (Signals::interrupted()) how.stop = nullptr;
   return checkers::judge(history, how);

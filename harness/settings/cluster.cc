@@ -210,6 +210,10 @@ std::vector<RunFlag> cluster_flags() {
 }
 
 Checked check_cluster(const RunSettings& s, const System& system) {
+  if (!s.cluster.roles.empty() && !s.ssh.hosts.empty())
+    return std::unexpected(fmt::format("{} has roles, whose nodes can run only on this machine", s.target));
+  if (!s.cluster.roles.empty() && s.nodes != system.traits().nodes)
+    return std::unexpected(fmt::format("--nodes {}: {} has roles, so set nodes in their sections", s.nodes, s.target));
   return first_error({check_range("nodes", s.nodes, 1, kMaxNodes), check_quorums(s),
                       check_time("request-timeout", s.cluster.request_timeout, Millis(10), Millis(60'000)),
                       check_range("memory-mb", s.cluster.limits.memory_mb, 0, 1 << 20), check_world(s, system),

@@ -74,9 +74,21 @@ Checked check_flag_of_nemesis(const RunSettings& s, std::string_view name, const
                                      value, fmt::join(s.nemeses, ",")));
 }
 
+// The nodes of the role that --aim names, or the node itself. Empty for any other aim.
+std::vector<std::string> aimed_nodes(const RunSettings& s) {
+  const auto role = std::ranges::find(s.cluster.roles, s.aim, &nemesis::Role::name);
+  if (role != s.cluster.roles.end()) return role->nodes;
+  return nemesis::role_of(s.cluster.roles, s.aim) != nullptr ? std::vector{s.aim} : std::vector<std::string>();
+}
+
 Checked check_aims(const RunSettings& s, const System& system) {
   if (!s.aim.empty()) {
-    if (auto known = check_word("aim", s.aim, nemesis::all_aims()); !known) return known;
+    std::vector<std::string> aims = nemesis::all_aims();
+    for (const nemesis::Role& role : s.cluster.roles) {
+      if (role.nodes.size() > 1) aims.push_back(role.name);
+      aims.append_range(role.nodes);
+    }
+    if (auto known = check_word("aim", s.aim, aims); !known) return known;
     if (!s.all_nemeses && !s.schedule && !nemesis::any_of(s.nemeses, &nemesis::Nemesis::takes_aim)) {
       return std::unexpected(fmt::format("--aim {} has no effect on the nemeses {}", s.aim, fmt::join(s.nemeses, ",")));
     }
@@ -135,6 +147,8 @@ Checked check_disk_rules(const RunSettings& s, const System& system) {
 Checked check_tour(const RunSettings& s, const System& system) {
   if (!s.wants_tour && tour_of(s).empty()) return {};
   if (Checked possible = check_feature(Feature::kTour, s, system); !possible) return possible;
+  if (!s.cluster.roles.empty())
+    return std::unexpected(fmt::format("a tour is for nodes that replace each other, but {} has roles", s.target));
   if (s.nodes < 2)
     return std::unexpected(fmt::format("a tour needs at least 2 nodes, but the cluster has {}", s.nodes));
   if (!usage_of(data_of(s)).probe)
@@ -167,7 +181,8 @@ std::vector<RunFlag> fault_flags() {
           {"kill", "TARGETS", kLoadFlags, "how many nodes to kill at once: one, minority or all (default: random)"},
           &RunSettings::kill_targets),
       rows::text({"aim", "WHOM", kLoadFlags,
-                  "the nodes to inject faults into: one, minority, majority, all or leader (default: random)"},
+                  "the nodes to inject faults into: one, minority, majority, all, leader, or a role or one of its "
+                  "nodes (default: random)"},
                  &RunSettings::aim),
       {.name = "fault-length",
        .argument = "TIME",
@@ -206,14 +221,16 @@ Checked check_faults(const RunSettings& s, const System& system) {
 // Every line must name existing nodes and come before the end of the main phase.
 Checked check_schedule(const RunSettings& s, const System& system) {
   if (!s.schedule) return {};
-  const std::vector<std::string> nodes = node_names(s.nodes + s.cluster.spares, s.programs.first_node);
+  const std::vector<std::string> nodes = node_names(s);
   const auto quoted = [](const auto& event) { return fmt::format("schedule: \"{}\"", nemesis::to_line(event)); };
   const auto refuse = [&](const auto& event, const std::string& why) { return std::unexpected(quoted(event) + why); };
   const auto check = [&](const auto& event, const std::string& node) -> Checked {
     if (event.at > s.time_limit + kLate)
       return refuse(event, " comes after the end of the run, whose --time-limit is " + to_flag(s.time_limit));
     if (node.empty() || std::find(nodes.begin(), nodes.end(), node) != nodes.end()) return {};
-    return refuse(event, fmt::format(" refers to {}, but the nodes are {} to {}", node, nodes.front(), nodes.back()));
+    return refuse(event, fmt::format(" refers to {}, but the nodes are {}", node,
+                                     s.cluster.roles.empty() ? nodes.front() + " to " + nodes.back()
+                                                             : fmt::format("{}", fmt::join(nodes, ", "))));
   };
   const HostsKind& hosts = world_of(s, system).hosts;
   for (const nemesis::FaultEvent& fault : s.schedule->faults) {
@@ -310,7 +327,10 @@ int spares_needed(const RunSettings& settings) {
 nemesis::Settings nemesis_settings(const RunSettings& settings) {
   nemesis::Settings out;
   out.nemeses = settings.nemeses;
-  out.nodes = node_names(settings.nodes, settings.programs.first_node);
+  out.nodes = node_names(settings);
+  out.nodes.resize(static_cast<size_t>(settings.nodes));
+  out.roles = settings.cluster.roles;
+  out.aimed_nodes = aimed_nodes(settings);
   for (int i = 1; i <= settings.cluster.spares; ++i) out.spares.push_back(fmt::format("n{}", settings.nodes + i));
   out.least_members = static_cast<size_t>(settings.cluster.replicas);
   out.seed = settings.cluster.seed;
@@ -318,7 +338,7 @@ nemesis::Settings nemesis_settings(const RunSettings& settings) {
   out.interval = settings.nemesis_interval;
   out.partition_shape = settings.partition_shape;
   out.kill_targets = settings.kill_targets;
-  out.aim = settings.aim;
+  out.aim = out.aimed_nodes.empty() ? settings.aim : "one";
   out.fault_length = settings.fault_length;
   out.elects_within = settings.cluster.faults.elects_within;
   out.message_types = settings.message_types;

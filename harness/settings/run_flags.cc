@@ -141,7 +141,7 @@ std::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, con
   s.cluster.rules->derive_quorums(s.cluster, conditions_of(s),
                                   {is_typed("replicas"), is_typed("read-quorum"), is_typed("write-quorum")});
   if (is_typed("lin") && !is_typed("workload")) s.workload = "register";
-  if (!is_typed("concurrency")) s.concurrency = kClientsPerNode * s.nodes;
+  if (!is_typed("concurrency")) s.concurrency = kClientsPerNode * serving_nodes(s);
   if (!is_typed("seed")) s.cluster.seed = std::random_device()() % 1'000'000;  // short enough to be typed
   s.live = s.live || s.fail_fast;
   s.all_nemeses = std::ranges::count(s.nemeses, "all") > 0 && std::ranges::count(s.nemeses, "none") == 0;
@@ -174,7 +174,7 @@ std::vector<Flag> all_flags(const RunSettings& settings) {
 
 std::vector<Flag> telling_flags(const RunSettings& settings, const System& system) {
   RunSettings defaults = default_settings(system, settings.workload);
-  defaults.concurrency = kClientsPerNode * settings.nodes;
+  defaults.concurrency = kClientsPerNode * serving_nodes(settings);
   defaults.cluster.rules->follow_nodes(defaults.cluster, conditions_of(settings));  // derived quorums are left out
   const std::vector<Flag> usual = all_flags(defaults);
   std::vector<Flag> flags;

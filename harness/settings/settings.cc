@@ -35,7 +35,7 @@ RunSettings default_settings(const System& system, const std::string& workload) 
   settings.cluster = system.settings_for(settings.workload);
   settings.nodes = traits.nodes;
   settings.convergence_limit = traits.convergence_limit.value_or(traits.settles_within);
-  settings.concurrency = kClientsPerNode * settings.nodes;
+  settings.concurrency = kClientsPerNode * serving_nodes(settings);
   return settings;
 }
 
@@ -101,6 +101,25 @@ bool compares_replicas(const RunSettings& settings, const System& system) {
 workloads::Registers registers(const ClusterSettings& cluster) {
   if (cluster.linearizable()) return workloads::Registers::kLinear;
   return cluster.plain ? workloads::Registers::kPlain : workloads::Registers::kSiblings;
+}
+
+std::vector<std::string> node_names(const RunSettings& settings) {
+  if (settings.cluster.roles.empty())
+    return node_names(settings.nodes + settings.cluster.spares, settings.programs.first_node);
+  std::vector<std::string> names;
+  for (const bool serves : {true, false}) {
+    for (const nemesis::Role& role : settings.cluster.roles) {
+      if (role.serves_clients == serves) names.append_range(role.nodes);
+    }
+  }
+  return names;
+}
+
+int serving_nodes(const RunSettings& settings) {
+  int count = settings.nodes;
+  for (const nemesis::Role& role : settings.cluster.roles)
+    count -= role.serves_clients ? 0 : static_cast<int>(role.nodes.size());
+  return count;
 }
 
 std::vector<std::string> node_names(int nodes, int first) {

@@ -159,6 +159,9 @@ inline void count_replicas(RunSettings& settings) {
 // later.
 int spares_needed(const RunSettings& settings);
 std::vector<std::string> node_names(int nodes, int first = 1);  // n1, n2, …
+// All nodes of a run, with the spares last. With roles, those that serve clients come first.
+std::vector<std::string> node_names(const RunSettings& settings);
+int serving_nodes(const RunSettings& settings);  // how many nodes the clients talk to at the start
 
 // Returns true if the run ends with final reads. It does, unless `as_maelstrom` is set and Maelstrom makes none for
 // this workload.

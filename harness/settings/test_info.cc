@@ -74,7 +74,9 @@ checkers::TestInfo test_info(const RunSettings& settings, const System& system) 
   test.system = system.name();
   test.guarantees = declared_guarantees(settings);
   test.seed = settings.cluster.seed;
-  test.nodes = node_names(settings.nodes, settings.programs.first_node);
+  const std::vector<std::string> nodes = node_names(settings);
+  test.nodes = {nodes.begin(), nodes.begin() + serving_nodes(settings)};
+  test.backends = {nodes.begin() + serving_nodes(settings), nodes.begin() + settings.nodes};
   test.replicas = settings.cluster.replicas;
   test.read_quorum = settings.cluster.read_quorum;
   test.write_quorum = settings.cluster.write_quorum;

@@ -33,8 +33,10 @@ cold_sources(harness_systems
   http_wire.cc
   program/json_dumps.cc
   program/program_target.cc
+  program/target_fields.cc
   program/target_file.cc
   program/target_images.cc
+  program/target_roles.cc
   program/toml_fields.cc
   store_rules.cc)
 target_link_libraries(harness_systems

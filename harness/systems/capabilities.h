@@ -26,13 +26,14 @@ enum class Capability {
   kBlackBox,         // only the store's guarantees are known, not how it replicates
   kOneCopy,          // the store keeps one copy of the data, so it is linearizable
   kStandardStreams,  // the nodes talk on standard input and output, and the harness carries their messages
+  kRules,            // a program checks the user's own rules at the end of a run (Launch::rules)
 };
 
 // The names in histories (docs/reference/files.md).
 inline std::vector<std::string> enum_names(Capability) {
-  return {"dump",           "siblings",     "contexts",  "sloppy",   "operation-ids",   "request-ids",
-          "ordered-writes", "cas",          "restart",   "acks",     "repair",          "membership",
-          "simulation",     "mended-parts", "black-box", "one-copy", "standard-streams"};
+  return {"dump",           "siblings",     "contexts",  "sloppy",   "operation-ids",    "request-ids",
+          "ordered-writes", "cas",          "restart",   "acks",     "repair",           "membership",
+          "simulation",     "mended-parts", "black-box", "one-copy", "standard-streams", "rules"};
 }
 
 }  // namespace harness

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
@@ -85,6 +86,10 @@ struct ClusterSettings {
   std::span<const Storage> storages = kBuiltInStorages;  // what --storage, or the header of a schedule, may name
   DynamoSettings dynamo = {};
   StoreFaults faults = {};
+  std::vector<nemesis::Role> roles = {};  // those of a target file, in the order in which they start
+  // If nodes run different programs, the names of findings say which ones a fault has to hit. The key is a node, or ""
+  // for all others.
+  std::map<std::string, std::string> programs_by_node = {};
 
   std::vector<std::string> program = {};  // the command line of the user's own node program, if the store runs one
   int spares = 0;                         // how many hosts, at the end of the list, join the cluster only later

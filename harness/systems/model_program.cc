@@ -95,6 +95,10 @@ std::shared_ptr<checkers::StepModel> start_model(const std::vector<std::string>&
   return std::make_shared<ModelProgram>(command);
 }
 
+std::shared_ptr<checkers::StepModel> start_model(const std::string& workload, const std::vector<std::string>& command) {
+  return rules_of(workloads::data_of(workload)).opaque && !command.empty() ? start_model(command) : nullptr;
+}
+
 workloads::Draw start_draws(const std::string& workload, const std::vector<std::string>& command) {
   if (!rules_of(workloads::data_of(workload)).opaque) return nullptr;
   return

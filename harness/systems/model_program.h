@@ -10,6 +10,8 @@
 
 namespace harness {
 
+// Returns the model of a target file if `workload` is "custom", and the file has one. Otherwise null.
+std::shared_ptr<checkers::StepModel> start_model(const std::string& workload, const std::vector<std::string>& command);
 // The program ends with the model. If it could not be started, the model's failure() says why.
 std::shared_ptr<checkers::StepModel> start_model(const std::vector<std::string>& command);
 

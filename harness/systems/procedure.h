@@ -17,6 +17,7 @@ enum class SettlingStep {
   kAwaitEqualDumps,         // sound only if dumps also show hints and writes that are under way
   kAwaitReady,              // until every node passes System::ready
   kAwaitReadyUnlessSilent,  // like kAwaitReady, but a node that gave no answer after the heal is not awaited twice
+  kAwaitBackends,           // until the roles that serve no clients pass their Launch::ready
   kReadEarly,               // reads some keys, to notice nodes that are still loading their data
   kWaitWholeTime,           // waits for the whole --convergence-limit
 };
@@ -27,8 +28,10 @@ enum class RecoveryStep {
   kReadAllPatiently,  // like kReadAll, for a store that may limit its rate or bring keys back late
   kTour,              // cuts off one node after another, if the schedule says so (harness/run/phases/tour.h)
   kTrialTour,         // only finds out which nodes the store can do without
+  kRules,             // the user's own rules; they come before any write that is not settled or not in the history
   kQuietRound,        // writes that nothing conflicts with (workloads/quiet_round.h), unless the store is linearizable
   kProbeWrite,        // some node must accept a write of the workload
+  kRepeatOperations,  // each kind of operation of a custom workload must succeed again
   kDumpAgain,         // dumps the replicas after the reads have repaired them
   kProbeNodes,        // every node must serve System::probe_requests
   kPowerCycle,        // kills all nodes, restarts them and dumps the replicas
@@ -44,10 +47,12 @@ struct ProbeWrites {
 };
 
 struct Procedure {
-  std::vector<SettlingStep> settling = {SettlingStep::kAwaitReadyUnlessSilent, SettlingStep::kReadEarly,
-                                        SettlingStep::kWaitWholeTime};
-  std::vector<RecoveryStep> recovery = {RecoveryStep::kReadAllPatiently, RecoveryStep::kTour, RecoveryStep::kQuietRound,
-                                        RecoveryStep::kProbeWrite, RecoveryStep::kProbeNodes};
+  std::vector<SettlingStep> settling = {SettlingStep::kAwaitBackends, SettlingStep::kAwaitReadyUnlessSilent,
+                                        SettlingStep::kReadEarly, SettlingStep::kWaitWholeTime};
+  std::vector<RecoveryStep> recovery = {
+      RecoveryStep::kReadAllPatiently, RecoveryStep::kTour,       RecoveryStep::kRules,
+      RecoveryStep::kQuietRound,       RecoveryStep::kProbeWrite, RecoveryStep::kRepeatOperations,
+      RecoveryStep::kProbeNodes};
   ProbeWrites probe_writes = {};
 
   workloads::Load load = {.many_sets = true};  // the store's part; the settings of the run fill in the rest

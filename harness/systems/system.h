@@ -86,6 +86,8 @@ struct Traits {
   std::shared_ptr<const ImageSetup> images = nullptr;  // if nodes or clients run from container images
   // The commands that draw and judge the operations of the workload `custom`.
   std::vector<std::string> workload_program = {}, model_program = {};
+  // The operations of that workload which a healthy system may go on refusing. Unset if the target file does not say.
+  std::optional<std::vector<std::string>> may_fail = {};
   std::vector<std::string> never_logged = {}, sometimes_logged = {};  // regular expressions for lines of logs
   enum class Integrity {
     kNone,
@@ -129,6 +131,8 @@ struct Launch {
   Words join = {}, leave = {};
   Words old_node = {};                                // replaces `node` until the action `upgrade`
   Words integrity = {};                               // succeeds if the node's data is intact
+  Words rules = {};                                   // runs for the first host only (run/phases/rules.h)
+  std::map<std::string, Words> jobs = {};             // by role; they too are taken from the first host
   std::map<std::string, CustomCommands> faults = {};  // the commands of each custom fault, keyed by its name
 };
 

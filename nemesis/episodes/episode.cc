@@ -23,6 +23,18 @@ void Episode::aim_at(Nodes victims) {
   has_named_leader_ = false;
 }
 
+void Episode::aim_at_role(const std::function<bool(const Role&)>& suits) {
+  const std::vector<Role>& roles = store.run.roles;
+  const auto is_suitable = [&](const std::string& node) { return suits(*role_of(roles, node)); };
+  if (roles.empty() || !store.run.aim.empty() || (!victims_.empty() && std::ranges::all_of(victims_, is_suitable)))
+    return;
+  std::vector<const Role*> choices;
+  for (const Role& role : roles) {
+    if (!role.nodes.empty() && suits(role)) choices.push_back(&role);
+  }
+  if (!choices.empty()) aim_at(choose(choices[random.below(choices.size())]->nodes, 1, random));
+}
+
 Nodes Episode::target() {
   if (victims_.empty()) {  // most can still go wrong at the first step
     step_ = store.takeover[random.chance(30) ? 0 : random.below(store.takeover.size())];

@@ -1,6 +1,7 @@
 // What the rows of tables.cc write with. An Episode has a clock: a row adds lines at the current time, and waits.
 #pragma once
 
+#include <functional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -51,6 +52,8 @@ enum Trait : unsigned {
   kAtMinority = 1U << 27,
   kAtAll = 1U << 28,
   kAtAny = 1U << 29,  // nodes other than the victim may have faults too, or there may be no victim
+  // Of the store again:
+  kRoles = 1U << 31,  // it is an application, whose nodes run different programs
 };
 
 struct Row {
@@ -85,6 +88,8 @@ class Episode {
 
   // ---- The victim
   void aim_at(Nodes victims);  // names, kLeader, or none for the nodes that take over
+  // Aims at a node of a role that `suits`, unless the victim has such a role, no role suits, or the store has none.
+  void aim_at_role(const std::function<bool(const Role&)>& suits);
   const Nodes& victims() const { return victims_; }
   Nodes target();              // the victims, as the next line has to name them
   Nodes mortal(Nodes target);  // those that may be killed

@@ -17,6 +17,7 @@ bool is_of_first_start(const CrashSite& site) { return site.stage == CrashSite::
 
 unsigned traits_of(const EpisodeSettings& store) {
   const size_t nodes = store.run.nodes.size();
+  const bool has_roles = !store.run.roles.empty();
   const bool crashes = store.allows("kill") || store.allows("power-loss");
   const auto aims_at = [&aim = store.run.aim](std::string_view whom) { return aim.empty() || aim == whom; };
   unsigned traits = 0;
@@ -24,7 +25,8 @@ unsigned traits_of(const EpisodeSettings& store) {
        {std::pair(kPeers, nodes >= 2),
         {kAlone, nodes == 1 && store.episodes > 1},
         {kThree, nodes >= 3},
-        {kFour, nodes >= 4},
+        {kFour, nodes >= 4 && !has_roles},
+        {kRoles, has_roles},
         {kElects, store.has_leader && nodes >= 2},
         {kSteps, !store.takeover.empty()},
         {kCrashes, crashes},
@@ -32,10 +34,10 @@ unsigned traits_of(const EpisodeSettings& store) {
         {kSites, crashes && !std::ranges::all_of(store.crash_sites, is_of_first_start)},
         {kFirstSites, crashes && std::ranges::any_of(store.crash_sites, is_of_first_start)},
         {kAges, store.max_outage > Millis(0) && !store.time_limit},
-        {kAtOne, aims_at("one") || (aims_at("minority") && nodes < 4) || (aims_at("all") && nodes == 1)},
+        {kAtOne, aims_at("one") || (aims_at("minority") && (nodes < 4 || has_roles)) || (aims_at("all") && nodes == 1)},
         {kAtLeader, aims_at(kLeader)},
         {kAtMinority, aims_at("minority")},
-        {kAtAll, aims_at("all")},
+        {kAtAll, has_roles ? store.run.aim == "all" : aims_at("all")},
         {kAtAny, store.run.aim.empty()},
         {kIsolates, store.has_isolation}})
     traits |= holds ? trait : 0U;

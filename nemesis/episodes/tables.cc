@@ -21,7 +21,16 @@ const T& any(const std::vector<T>& choices, Episode& e) {
 // ---- Victims
 
 void the_leader(Episode& e) { e.aim_at({std::string(kLeader)}); }
-void one_node(Episode& e) { e.aim_at(choose(e.nodes, 1, e.random)); }
+
+// Each role is as likely as any other, however many nodes it has.
+void one_node(Episode& e) {
+  const Settings& run = e.store.run;
+  if (run.roles.empty() || !run.aim.empty())
+    return e.aim_at(choose(run.aimed_nodes.empty() ? e.nodes : run.aimed_nodes, 1, e.random));
+  e.aim_at({});
+  e.aim_at_role([](const Role&) { return true; });
+}
+
 void all_nodes(Episode& e) { e.aim_at(e.nodes); }
 // Of an even number it is half, which a careless program takes for a majority.
 void a_minority(Episode& e) { e.aim_at(choose(e.nodes, e.nodes.size() / 2, e.random)); }
@@ -125,6 +134,7 @@ void pause(Episode& e) {
 
 // If syncs are slow, the cut tears a write that is in progress.
 void crash(Episode& e, Id how, std::optional<CrashPoint> point = {}) {
+  e.aim_at_role([how](const Role& role) { return role.tolerates(how == Id::kCutPower ? Id::kKill : how); });
   FaultEvent line = event_of({}, how, e.mortal(e.target()));
   if (how == Id::kCutPower && e.random.chance(50)) {
     e.begin(Id::kTearDisk, line.nodes);
@@ -142,7 +152,10 @@ Id kill_or_power_cut(Episode& e) {
 
 void kill(Episode& e) { crash(e, Id::kKill); }
 void terminate(Episode& e) { crash(e, Id::kTerminate); }
-void cut_power(Episode& e) { crash(e, Id::kCutPower); }
+void cut_power(Episode& e) {
+  e.aim_at_role([](const Role& role) { return role.tolerates(Id::kTearDisk); });
+  crash(e, Id::kCutPower);
+}
 
 void maintain(Episode& e, const std::string& operation) {
   const Nodes node = {e.target().front()};
@@ -160,6 +173,11 @@ void repeated_maintenance(Episode& e) {
 void crash_at(Episode& e, const CrashSite& site) {
   const Id how = kill_or_power_cut(e);
   CrashPoint point = site.point;
+  e.aim_at_role([&point](const Role& role) {
+    const bool gets_there =
+        point.call == CrashPoint::Call::kAnswer ? role.serves_clients : point.is_message() || role.has_files;
+    return gets_there && role.tolerates(Id::kKill);
+  });
   // The first call of an operation is special, and the clients' load adds many others of its kind.
   point.nth = !site.maintenance.empty() && e.random.chance(50) ? 1 : between(1, point.nth, e.random);
   if (site.stage == CrashSite::Stage::kRecovery) e.begin(how, e.target());
@@ -207,6 +225,11 @@ void crash_at_next_sites(Episode& e) {
 // Each answer is a promise.
 void crash_after_answer(Episode& e) { crash_again_and_again(e, {{{true, CrashPoint::Call::kAnswer, "", 8}}}); }
 
+// What a program does in two steps, such as a charge and its record, may then be half done.
+void crash_at_sends(Episode& e) {
+  crash_again_and_again(e, {{{true, CrashPoint::Call::kSend, "", 8}}, {{false, CrashPoint::Call::kSend, "", 8}}});
+}
+
 // This also reaches calls that only a node in trouble makes, such as those that install a snapshot.
 void crash_at_any_call(Episode& e) {
   using enum CrashPoint::Call;
@@ -222,7 +245,8 @@ void crash_first_start(Episode& e) {
   point.nth = between(1, point.nth, e.random);
   const bool kills = point.changes_files() && !e.may("power-loss", 50) && e.may("kill");
   if (!kills) e.may("power-loss");
-  const Nodes node = choose(e.nodes, 1, e.random);
+  e.aim_at_role([](const Role& role) { return role.tolerates(Id::kFailDisk); });
+  const Nodes node = e.store.run.roles.empty() ? choose(e.nodes, 1, e.random) : e.victims();
   std::vector lines = {event_of({}, kills ? Id::kKillAtStart : Id::kCutPowerAtStart, node)};
   lines.front().point = point;
   if (!kills && e.random.chance(75))
@@ -235,6 +259,7 @@ void crash_first_start(Episode& e) {
 // Maintenance creates and replaces files, so it has error paths of its own.
 template <Id kHow>
 void spoil_disk(Episode& e) {
+  e.aim_at_role([](const Role& role) { return role.tolerates(kHow); });
   e.begin(kHow, e.target());
   if (kHow == Id::kHangDisk || !e.may("custom", 70)) return;
   for (const CustomFault& each : e.store.run.custom_faults) {
@@ -466,6 +491,7 @@ constexpr Row kFaults[] = {
   {"shut down",                    1, "terminate",  kDurable,             terminate,           kUsual | kEnds | kLocal},
   {"power cut",                    4, "power-loss", kDurable,             cut_power,           kUsual | kEnds | kLocal},
   {"crashes after answers",        8, "",           kSites,               crash_after_answer,  kUsual | kEnds | kLocal},
+  {"crashes at sends",            16, "",           kRoles | kCrashes,    crash_at_sends,      kUsual | kEnds | kLocal},
   {"crashes at known calls",       9, "",           kSites,               crash_at_next_sites<nothing>, kUsual | kEnds | kLocal},
   {"crashes and second restarts", 16, "",           kSites | kAlone,      crash_at_next_sites<write_and_restart>, kUsual | kEnds | kLocal},
   {"crash at any call",            1, "",           kSites,               crash_at_any_call,   kUsual | kEnds | kLocal},

@@ -42,7 +42,10 @@ void draw_partitions(ScheduleBuilder& builder) {
   while (const std::optional<Span> span = track.next()) {
     const std::string_view drawn = shapes[random.below(shapes.size())];
     const std::string_view shape = named.empty() ? shape_for(settings.aim, drawn) : drawn;
-    Partition partition = cut_in_shape(shape, shuffled(settings.nodes, random), random);
+    Nodes order = shuffled(settings.nodes, random);
+    std::ranges::stable_partition(order,
+                                  [&](const auto& node) { return std::ranges::contains(settings.aimed_nodes, node); });
+    Partition partition = cut_in_shape(shape, order, random);
     FaultEvent start = event_of(span->from, Id::kPartition);
     start.shape = shape;
     start.cuts = std::move(partition.cuts);

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from support.programs import ANY_VERDICT, INVALID, flags_for_bug, listed, needs_faults
+from support.programs import ANY_VERDICT, INVALID, UNKNOWN, VALID, flags_for_bug, listed, needs_faults
 
 SLOW = pytest.mark.slow
 QUICK_BUGS = ("clock-decides", "begin-early", "count-copies", "build-on-disk", "skip-sync")
@@ -17,13 +17,18 @@ def test_a_planted_bug_is_caught_and_the_correct_node_passes(harness, bug):
     if "power-loss" in flags:
         needs_faults("disk")
     # Where a flipped bit lands depends on the files of a real run. If it hits the log, the node refuses to start.
-    for _ in range(10 if "damaged-files" in flags else 1):
+    tries = range(10 if "damaged-files" in flags else 1)
+    for _ in tries:
         ended = harness("run --json --bug", bug, *flags, expect=ANY_VERDICT)
         if ended.code == INVALID:
             break
     assert ended.code == INVALID
     assert checker in ended.violated and ended.results[checker]["witnesses"][0]["explanation"]
-    harness("run", *flags)
+    for _ in tries:  # a node that refuses to start for ever leaves the verdict unknown
+        ended = harness("run", *flags, expect=ANY_VERDICT)
+        if ended.code != UNKNOWN:
+            break
+    assert ended.code == VALID
 
 
 def test_a_run_that_misses_its_planted_bug_names_one_that_shows_it(harness):

@@ -10,6 +10,8 @@ namespace {
 
 class RedisTools : public testing::Test {
  protected:
+  // A node also forwards a write if its own disk is slow, and its patience follows from this timeout.
+  RedisTools() : cluster_({"--request-timeout", "30s"}) {}
   void SetUp() override { ASSERT_EQ(cluster_.ports().size(), 5u); }
 
   std::string cli(size_t node, std::vector<std::string> words) const { return cluster_.cli(node, std::move(words)); }

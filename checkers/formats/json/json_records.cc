@@ -163,6 +163,7 @@ TestInfo read_test(Fields& fields, const Value& record) {
       fields.fail("seed", "field \"seed\" must be a number");
   }
   fields.optional_texts("nodes", test.nodes);
+  fields.optional_texts("backends", test.backends);
   fields.optional_int("replicas", test.replicas);
   fields.optional_int("read_quorum", test.read_quorum);
   fields.optional_int("write_quorum", test.write_quorum);

@@ -6,7 +6,7 @@ namespace harness {
 
 Lineup::Lineup(const std::vector<Host>& hosts, Phases& phases) : hosts_(hosts), phases_(phases) {
   for (const Host& host : hosts_)
-    standings_[host.name] = phases_.roster().has(host.name) ? Standing::kMember : Standing::kAbsent;
+    standings_[host.name] = phases_.runs(host.name) ? Standing::kMember : Standing::kAbsent;
 }
 
 void Lineup::update(const checkers::Value& reported) {
@@ -21,7 +21,7 @@ Lineup::Standing Lineup::next_standing(const std::string& node, bool is_any_chan
   const Standing before = standing_of(node);
   if (before == kReserved) return before;
   if (phases_.faults().changing(node)) return before == kAbsent || before == kJoining ? kJoining : kLeaving;
-  if (!phases_.roster().has(node)) return kAbsent;
+  if (!phases_.runs(node)) return kAbsent;
   if (before == kLeaving && is_any_changing) return before;  // it waits for its turn
   const bool is_report_behind = !reported_.is_null() && reported_[node].string() != "member";
   return before == kJoining && is_report_behind ? kJoining : kMember;

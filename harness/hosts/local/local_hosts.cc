@@ -56,7 +56,7 @@ std::expected<std::vector<Host>, std::string> prepare_hosts(const LocalHosts::Op
   std::vector<Host> hosts;
   for (int i = 1; i <= options.count; ++i) {
     Host host;
-    host.name = fmt::format("n{}", i);
+    host.name = options.names.empty() ? fmt::format("n{}", i) : options.names[hosts.size()];
     host.directory = (options.disks.empty() ? root : options.disks) / host.name;
     host.assertions = root / kAssertionsFolder;
     host.log = root / (host.name + ".log");

@@ -40,7 +40,8 @@ class LocalHosts : public RealHosts {
     ProcessLimits limits = {};
     std::optional<GuardScope> guard = std::nullopt;  // protects the machine's files from the nodes
     ImageSetup images = {};
-    std::filesystem::path disks = {};  // if it is given, the node directories and change logs go here instead
+    std::filesystem::path disks = {};     // if it is given, the node directories and change logs go here instead
+    std::vector<std::string> names = {};  // `count` of them, or none for n1, n2, …
   };
   // The error says why no way worked, and names the remedy.
   static std::expected<std::unique_ptr<LocalHosts>, std::string> create(const Options& options);

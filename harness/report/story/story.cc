@@ -7,6 +7,7 @@
 #include <set>
 
 #include "checkers/cluster/assertions.h"
+#include "checkers/common/looks.h"
 #include "checkers/explain.h"
 #include "harness/base/printable.h"
 #include "harness/report/story/draft.h"
@@ -112,7 +113,7 @@ const checkers::Event* record_of_assertion(const Draft& draft) {
   for (const checkers::Event* record : draft.background.operations.faults()) {
     if (checkers::failed_assertion_in(*record).empty()) continue;
     const auto assertion = checkers::Assertion::in(record->value);
-    if (assertion.name == witness.signature &&
+    if (assertion.signature() == witness.signature &&
         (witness.replicas.empty() || witness.replicas.front() == assertion.process))
       return record;
   }
@@ -139,6 +140,24 @@ void tell_assertion(Draft& draft, const checkers::Event& record) {
                            [](const Moment& row) { return std::pair(row.time, row.kind == Moment::Kind::kFound); });
   story.sentence = draft.subject.found->explanation;
   std::ranges::replace(story.sentence, '\n', ' ');
+}
+
+// A rule is about the system at the end, so any fault from its first operation on may have a part.
+void tell_broken_rule(Draft& draft) {
+  const std::vector<const Operation*> cited = draft.selection.cited;
+  draft.selection = {};
+  draft.contradiction = {};
+  draft.selection.end = draft.background.operations.last_record(checkers::kRuleRecord)->time;
+  draft.story.sentence = draft.subject.found->proof.conclusion.str();
+  Nanos since = draft.selection.end;
+  for (const Operation* operation : cited) {
+    add_operation(draft, *operation);
+    since = std::min(since, operation->start());
+  }
+  draft.add(Moment::Weight::kEssential, draft.selection.end, Moment::Kind::kFound, "",
+            "the rules report: " + draft.story.sentence);
+  add_faults_since(draft, since, Moment::Weight::kCause);
+  std::ranges::stable_sort(draft.story.moments, {}, &Moment::time);
 }
 
 void tell_operations(Draft& draft) {
@@ -220,6 +239,8 @@ Story tell(const Background& background, const Subject& subject, const Lives* li
   Draft draft(background, subject, lives);
   if (const checkers::Event* record = record_of_assertion(draft)) {
     tell_assertion(draft, *record);
+  } else if (subject.is(Anomaly::kBrokenRule) && background.operations.last_record(checkers::kRuleRecord) != nullptr) {
+    tell_broken_rule(draft);
   } else {
     tell_operations(draft);
   }

@@ -21,12 +21,17 @@ class RepeatedCommand {
   void set_deadline(SteadyClock::time_point deadline) { deadline_ = deadline; }
   void start_over();  // abandons the attempt that is under way
   void do_not_repeat() { repeats_ = false; }
+  // The command runs once and reads `question`. Its standard output is appended to `answer`, and not to the error. Both
+  // must outlive this object.
+  void ask(const Fd& question, std::string& answer);
   const std::optional<Subprocess::End>& last_end() const { return last_end_; }  // of an attempt that was not abandoned
+  const std::string& last_output() const { return output_; }
 
  private:
   void look();
   std::expected<void, std::string> start();
   void read_output();
+  void read_answer();
   std::expected<void, std::string> end_attempt();
 
   Io& io_;
@@ -38,8 +43,10 @@ class RepeatedCommand {
   std::string output_, error_;
   bool repeats_ = true;
   std::optional<Subprocess::End> last_end_;
-  PipeEnds pipe_;  // with its writing end, so that it reports no hang-up
-  std::unique_ptr<Io::Watch> readable_;
+  const Fd* question_ = nullptr;
+  std::string* answer_ = nullptr;
+  PipeEnds pipe_, answer_pipe_;  // with their writing ends, so that they report no hang-up
+  std::unique_ptr<Io::Watch> readable_, answer_readable_;
   std::unique_ptr<Io::Program> attempt_;
 };
 

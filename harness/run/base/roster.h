@@ -13,9 +13,9 @@ namespace harness {
 class Roster {
  public:
   Roster() = default;  // contains all hosts
-  // Contains all hosts except the last `spares`, which join later.
-  Roster(const std::vector<Host>& hosts, int spares) {
-    for (size_t i = hosts.size() - static_cast<size_t>(spares); i < hosts.size(); ++i) out_.insert(hosts[i].name);
+  // Contains the first `serving` hosts. The others join later, or have roles that serve no clients.
+  Roster(const std::vector<Host>& hosts, int serving) {
+    for (auto i = static_cast<size_t>(serving); i < hosts.size(); ++i) out_.insert(hosts[i].name);
   }
   bool has(const std::string& node) const { return out_.count(node) == 0; }
   auto absent() const { return std::ssize(out_); }

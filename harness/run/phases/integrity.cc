@@ -1,7 +1,11 @@
 #include "harness/run/phases/integrity.h"
 
+#include <ranges>
+#include <set>
+
 #include "checkers/cluster/assertions.h"
 #include "checkers/common/looks.h"
+#include "checkers/explain.h"
 #include "harness/run/base/repeated_command.h"
 #include "harness/run/injection/terminations.h"
 
@@ -19,6 +23,17 @@ void shut_all_down(RunContext& run) {
   run.loop.run_until([&done] { return done; });
 }
 
+// Each line counts, because any of them may name the invariant that is broken.
+std::string message_of_check(const std::string& output) {
+  std::vector<std::string> lines;
+  std::set<std::string> seen = {""};
+  for (const auto line : std::views::split(output, '\n')) {
+    std::string words = checkers::stable_words(std::string(std::from_range, line));
+    if (seen.insert(words).second) lines.push_back(std::move(words));
+  }
+  return checkers::join(lines, "; ");
+}
+
 checkers::Assertion integrity_of(RunContext& run, const std::string& node, const std::vector<std::string>& argv) {
   using enum checkers::Assertion::State;
   constexpr int kNotExecutable = 126, kNotFound = 127;
@@ -30,8 +45,12 @@ checkers::Assertion integrity_of(RunContext& run, const std::string& node, const
   run.loop.run_until([&result] { return result.has_value(); });
   if (*result) return {kIntegrityPasses, kReached, node};
   const auto& end = command.last_end();
-  return {kIntegrityPasses, end && end->code != kNotExecutable && end->code != kNotFound ? kFailed : kUndecided, node,
-          result->error().substr(0, kMaxOutput)};
+  const bool has_failed = end && end->code != kNotExecutable && end->code != kNotFound;
+  return {.name = kIntegrityPasses,
+          .state = has_failed ? kFailed : kUndecided,
+          .process = node,
+          .details = result->error().substr(0, kMaxOutput),
+          .message = has_failed ? message_of_check(command.last_output()) : ""};
 }
 
 }  // namespace

@@ -24,6 +24,11 @@ void NodeExits::record(const ProcessEnd& end, LastWords words) {
   exit.runtime_error = words.runtime_error;
   if (!end.why.empty()) exit.report = end.why;
   if (stopping_ && exit.report.empty()) return;  // an ordinary shutdown
+  if (!exit.expected && is_supervised(end)) {
+    restart_soon(end.host);
+    if (!startup_.done()) return;
+    exit.expected = true;
+  }
   if (!exit.expected) crashed(end, exit.report);
   if (startup_.done() || !run_.killed_at_start) return run_.recorder.add(std::move(exit));
   if (!exit.expected && !crash_at_start_) crash_at_start_ = std::move(exit);
@@ -52,11 +57,36 @@ void NodeExits::crashed(const ProcessEnd& end, const std::string& report) {
   run_.display.note(end.why.empty() ? fmt::format("node {} exited unexpectedly: {}", end.host, how)
                                     : fmt::format("{}: {}", end.host, end.why));
   run_.faults.ended_by_itself(end.host);
-  if (run_.healed == SteadyClock::time_point()) return;  // the heal will restart it
-  if (++late_crashes_[end.host] > run_.plan.late_restarts) return;
+  if (settles_anew(end.host, run_.plan.late_restarts)) run_.faults.undo_all();  // before the heal, that will restart it
+}
+
+// After the heal, the first few restarts of a node begin the time to settle again. Returns true if this one does.
+bool NodeExits::settles_anew(const std::string& node, int max_times) {
+  if (run_.healed == SteadyClock::time_point() || ++late_crashes_[node] > max_times) return false;
   ++late_restarts_;
   run_.healed = run_.loop.now();
-  run_.faults.undo_all();
+  return true;
+}
+
+// A node that the harness has ended for exceeding a limit is not.
+bool NodeExits::is_supervised(const ProcessEnd& end) const {
+  const nemesis::Role* role = nemesis::role_of(run_.settings.cluster.roles, end.host);
+  return role != nullptr && role->is_supervised && end.why.empty();
+}
+
+void NodeExits::restart_soon(const std::string& node) {
+  constexpr Millis kPause{1'000};
+  constexpr int kMaxLateRestarts = 3;
+  const auto restart = [this, node] {
+    if (stopping_ || run_.faults.killed_since(node, exit_times_.at(node))) return;  // that fault ends with a restart
+    const nemesis::FaultEvent line = nemesis::event_of({}, nemesis::FaultEvent::Action::kRestart, {node});
+    if (startup_.done()) return run_.faults.apply(line, checkers::Map{{"supervised", true}});
+    run_.environment.worker.run([line](Hosts& hosts) { (void)hosts.apply(line); }, [] {});
+  };
+  if (startup_.done()) run_.faults.ended_by_itself(node);
+  settles_anew(node, kMaxLateRestarts);
+  exit_times_[node] = run_.loop.now();
+  supervisors_.try_emplace(node, run_.loop, restart).first->second.arm(kPause);
 }
 
 }  // namespace harness

@@ -25,6 +25,9 @@ class NodeExits {
 
  private:
   void crashed(const ProcessEnd& end, const std::string& report);
+  bool is_supervised(const ProcessEnd& end) const;
+  void restart_soon(const std::string& node);
+  bool settles_anew(const std::string& node, int max_times);
 
   RunContext& run_;
   Startup& startup_;
@@ -32,6 +35,8 @@ class NodeExits {
   std::optional<checkers::NodeExit> crash_at_start_;
   std::map<std::string, int> late_crashes_;  // by node
   int late_restarts_ = 0;
+  std::map<std::string, Timer> supervisors_;  // by node
+  std::map<std::string, SteadyClock::time_point> exit_times_;
 };
 
 }  // namespace harness

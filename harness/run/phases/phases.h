@@ -55,7 +55,8 @@ class Phases {
   Clients& clients() { return run_.clients; }
   Replicas& replicas() { return run_.replicas; }
   Faults& faults() { return run_.faults; }
-  const Roster& roster() const { return run_.roster; }
+  // Whether the node is in the roster, or has a role.
+  bool runs(const std::string& node) const { return run_.roster.has(node) || !run_.settings.cluster.roles.empty(); }
   Millis ping_timeout() const { return run_.plan.ping_timeout; }
   int spares() const { return run_.settings.cluster.spares; }  // the number of hosts reserved for joining nodes
 

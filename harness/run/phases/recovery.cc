@@ -4,14 +4,17 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "checkers/durability/recovery.h"
+#include "checkers/durability/resumption.h"
 #include "checkers/verdict.h"
 #include "harness/base/duration.h"
 #include "harness/run/phases/probe.h"
+#include "harness/run/phases/rules.h"
 #include "harness/run/phases/settling.h"
 #include "harness/run/phases/tour.h"
 #include "harness/run/phases/write_probe.h"
@@ -150,9 +153,38 @@ void probe_write(Aftermath& after) {
   RunContext& run = after.run;
   const std::optional<workloads::Probe>& how = usage_of(data_of(run.settings)).probe;
   if (!after.all_keys_read || !how) return;
-  WriteProbe probe(run, *how);
+  WriteProbe probe = WriteProbe::of_workload(run, *how);
   retry_until_recovery_limit(after, "no node accepts writes", [&probe] { return probe.run(); });
   if (!run.ended()) run.recorder.add(probe.record());
+}
+
+void repeat_unresumed_operations(Aftermath& after) {
+  RunContext& run = after.run;
+  if (!after.all_keys_read || !rules_of(data_of(run.settings)).opaque) return;
+  const std::optional<std::vector<std::string>>& may_fail = run.system.traits().may_fail;
+  std::map<std::string, WriteProbe> probes;
+  for (const checkers::Operations all(run.recorder.settled()); const auto& [f, newest] : unresumed_operations(all)) {
+    if (!may_fail || !std::ranges::contains(*may_fail, f)) probes.emplace(f, WriteProbe::repeating(run, newest));
+  }
+  for (auto& [f, probe] : probes) {
+    retry_until_recovery_limit(after, "no node accepts " + f, [&probe] { return probe.run(); });
+    if (run.ended()) return;
+    checkers::Event record = probe.record();
+    if (may_fail) record.value.set("must_succeed", true);
+    run.recorder.add(std::move(record));
+  }
+  // An integrity check may expect that the system has finished the work that these operations began.
+  if (!probes.empty() && run.system.traits().integrity != Traits::Integrity::kNone)
+    pass_time_idly(run, run.settings.convergence_limit);
+}
+
+void evaluate_rules(Aftermath& after) {
+  RunContext& run = after.run;
+  if (!after.all_keys_read || !run.system.can(Capability::kRules)) return;
+  run.display.show("rules");
+  for (checkers::Event& record : ask_rules(run.environment, run.system, run.settings.cluster, run.recorder.settled())) {
+    if (!run.ended()) run.recorder.add(std::move(record));
+  }
 }
 
 void power_cycle(RunContext& run) {
@@ -191,6 +223,10 @@ void take_step(RecoveryStep step, Aftermath& after) {
       return write_quietly(after);
     case RecoveryStep::kProbeWrite:
       return probe_write(after);
+    case RecoveryStep::kRepeatOperations:
+      return repeat_unresumed_operations(after);
+    case RecoveryStep::kRules:
+      return evaluate_rules(after);
     case RecoveryStep::kDumpAgain:
       return dump_briefly(run, "after-reads");
     case RecoveryStep::kProbeNodes:

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/base/duration.h"
+#include "harness/run/base/repeated_command.h"
 #include "harness/run/replicas/convergence.h"
 #include "harness/systems/padding.h"
 
@@ -55,6 +56,18 @@ void read_early(Aftermath& after) {
   run.await_clients();
 }
 
+// A role that never gets ready is not reported here. The final reads and the rules show what it has cost.
+void await_backends(RunContext& run) {
+  const std::vector<Host>& hosts = run.environment.hosts.hosts();
+  if (run.settings.cluster.roles.empty()) return;
+  for (auto i = static_cast<size_t>(serving_nodes(run.settings)); i < hosts.size(); ++i) {
+    bool has_ended = false;
+    const RepeatedCommand ready(*run.environment.io, run.system.launch(run.settings.cluster, hosts, i).ready,
+                                run.healed + run.system.traits().starts_within, [&](const auto&) { has_ended = true; });
+    run.loop.run_until([&] { return has_ended || run.ended(); });
+  }
+}
+
 // For a store that does not show whether writes are still under way. Its replicas get the whole time, from when they
 // can use it: so it begins again if a node has come back meanwhile.
 void wait_whole_time(Aftermath& after) {
@@ -65,7 +78,8 @@ void wait_whole_time(Aftermath& after) {
   for (bool again = true; again && !run.ended();) {
     const int refusing = run.replicas.refusing();
     const int restarts = after.exits.late_restarts();
-    const bool waits_for_one = refusing == run.settings.nodes && run.loop.now() < run.healed + run.plan.serves_within;
+    const bool waits_for_one =
+        refusing == serving_nodes(run.settings) && run.loop.now() < run.healed + run.plan.serves_within;
     if (waits_for_one) {
       pass_time_idly(run, kPause);
     } else {
@@ -89,6 +103,8 @@ void take_step(SettlingStep step, Aftermath& after) {
     case SettlingStep::kAwaitReadyUnlessSilent:
       if (run.silent.empty()) run.await_nodes(Replicas::Need::kReady);
       return;
+    case SettlingStep::kAwaitBackends:
+      return await_backends(run);
     case SettlingStep::kReadEarly:
       return read_early(after);
     case SettlingStep::kWaitWholeTime:

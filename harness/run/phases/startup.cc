@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <optional>
 #include <utility>
@@ -21,7 +22,7 @@ constexpr std::chrono::seconds kLastLook{2};
 
 }  // namespace
 
-Startup::Status Startup::run() {
+Startup::Status Startup::start_alike_nodes() {
   const std::vector<Host>& hosts = run_.environment.hosts.hosts();
   const auto nodes = static_cast<size_t>(run_.settings.nodes);
   const bool one_by_one = run_.system.traits().starts_one_by_one;
@@ -32,6 +33,31 @@ Startup::Status Startup::run() {
     run_.roster.enter(hosts[i].name);
     if (auto ready = await_ready(); !ready || run_.ended()) return ready;
   }
+  return {};
+}
+
+// Each role starts when those before it are ready, or have done their job.
+Startup::Status Startup::start_roles() {
+  const std::vector<Host>& hosts = run_.environment.hosts.hosts();
+  const auto index_of = [&hosts](const std::string& node) {
+    return static_cast<size_t>(std::ranges::find(hosts, node, &Host::name) - hosts.begin());
+  };
+  for (const nemesis::Role& role : run_.settings.cluster.roles) {
+    Status done = role.nodes.empty()
+                      ? repeat_until_success(run_.system.launch(run_.settings.cluster, hosts, 0).jobs.at(role.name),
+                                             "does the job " + role.name)
+                      : Status();
+    for (const std::string& node : role.nodes) done = done.and_then([&] { return start_node(index_of(node)); });
+    for (const std::string& node : role.nodes) done = done.and_then([&] { return await_command_of(index_of(node)); });
+    if (!done || run_.ended()) return done;
+  }
+  return {};
+}
+
+Startup::Status Startup::run() {
+  if (auto started = run_.settings.cluster.roles.empty() ? start_alike_nodes() : start_roles();
+      !started || run_.ended())
+    return started;
   if (auto made = initialise(); !made || run_.ended()) return made;
   Status ready = await_ready();
   // If a crash has left a node unable to serve, the set-up is not at fault. The checker `recovery` decides.
@@ -48,7 +74,8 @@ void Startup::await_service() {
   constexpr Millis kPause{50};
   const auto began = run_.loop.now(), deadline = began + run_.plan.serves_within;
   bool reported = false;
-  while (run_.replicas.refusing() == run_.settings.nodes && run_.loop.now() + kPause < deadline && !run_.ended()) {
+  while (run_.replicas.refusing() == serving_nodes(run_.settings) && run_.loop.now() + kPause < deadline &&
+         !run_.ended()) {
     if (run_.loop.now() - began > kUsualStart && !std::exchange(reported, true))
       run_.display.note(
           fmt::format("every node still refuses reads; waiting for up to {}", to_flag(run_.plan.serves_within)));
@@ -113,15 +140,19 @@ Startup::Status Startup::initialise() {
   return made;
 }
 
+Startup::Status Startup::await_command_of(size_t node) {
+  const std::vector<Host>& hosts = run_.environment.hosts.hosts();
+  Status ready = repeat_until_success(run_.system.launch(run_.settings.cluster, hosts, node).ready,
+                                      fmt::format("checks whether {} is ready", hosts[node].name));
+  if (!ready && failure_.empty()) run_.silent = {hosts[node].name};
+  return ready;
+}
+
 Startup::Status Startup::await_ready() {
   const std::vector<Host>& hosts = run_.environment.hosts.hosts();
   for (size_t i = 0; i < hosts.size(); ++i) {
     if (!run_.roster.has(hosts[i].name)) continue;
-    const std::string purpose = fmt::format("checks whether {} is ready", hosts[i].name);
-    if (auto ready = repeat_until_success(run_.system.launch(run_.settings.cluster, hosts, i).ready, purpose); !ready) {
-      if (failure_.empty()) run_.silent = {hosts[i].name};
-      return ready;
-    }
+    if (auto ready = await_command_of(i); !ready) return ready;
   }
   const std::vector<std::string> silent = ping_until_ready();
   if (!failure_.empty()) return std::unexpected(failure_);

@@ -25,10 +25,13 @@ class Startup {
   bool command_failed() const { return command_failed_; }  // a command such as [ready] of a target file timed out
 
  private:
+  Status start_alike_nodes();
+  Status start_roles();
   Status start_node(size_t node);
   Status start_process(const std::string& name, const std::vector<std::string>& command);
   std::vector<std::string> first_command(size_t node);
   Status initialise();
+  Status await_command_of(size_t node);  // its Launch::ready
   Status await_ready();
   void await_service();
   std::vector<std::string> ping_until_ready();

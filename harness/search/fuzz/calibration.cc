@@ -37,7 +37,8 @@ void fit_load(const WorkSoFar& work, const Played& played, const RunSettings& se
   const double budget = std::max(kCheap, (work[0] + idle * length / kStretch) / 8);
   // Coarse steps, so that a small difference between two machines seldom changes a seed.
   pace.operations = 25 * static_cast<int>(std::clamp(budget / operation / 25, 2.0, 12.0));
-  pace.clients = settings.nodes * static_cast<int>(std::clamp(budget / client / settings.nodes, 4.0, 12.0));
+  const int nodes = serving_nodes(settings);
+  pace.clients = nodes * static_cast<int>(std::clamp(budget / client / nodes, 4.0, 12.0));
 }
 
 struct SeenCall {
@@ -74,6 +75,17 @@ std::map<nemesis::CrashSite, int> count_calls(const std::vector<SeenCall>& calls
   return most;
 }
 
+// One node for each kind of recovery from files.
+std::vector<std::string> nodes_that_recover(const RunSettings& settings) {
+  if (!settings.cluster.survives_kill()) return {};
+  if (settings.cluster.roles.empty()) return {"n1"};
+  std::vector<std::string> nodes;
+  for (const nemesis::Role& role : settings.cluster.roles) {
+    if (role.has_files && !role.nodes.empty()) nodes.push_back(role.nodes.front());
+  }
+  return nodes;
+}
+
 }  // namespace
 
 std::vector<nemesis::FaultEvent::Action> survivable_crashes(const SwarmFrame& frame, const RunSettings& settings) {
@@ -99,8 +111,8 @@ Pace calibrate(RunSettings settings, const System& system) {
   settings.bursts = {
       {Millis(0), kStretch, 30}, {2 * kStretch, 3 * kStretch, 40}, {3 * kStretch, settings.time_limit, 10}};
   const Millis restart = settings.time_limit - Millis(1);
-  if (settings.cluster.survives_kill())
-    faults.push_back(nemesis::event_of(restart, nemesis::FaultEvent::Action::kKill, {"n1"}));
+  const std::vector<std::string> restarted = nodes_that_recover(settings);
+  if (!restarted.empty()) faults.push_back(nemesis::event_of(restart, nemesis::FaultEvent::Action::kKill, restarted));
   const Millis restarts_at = restart + calm_start_of(settings).fault_delay;
   std::vector<SeenCall> calls;
   using enum nemesis::CrashSite::Stage;
@@ -117,7 +129,7 @@ Pace calibrate(RunSettings settings, const System& system) {
       if (answers[node] == 0) calls.push_back({{}, node, point, kFirstStart});
     } else if (*time < restarts_at) {
       calls.push_back({*time, node, point, kRunning});
-    } else if (node == "n1" && settings.cluster.survives_kill()) {
+    } else if (std::ranges::contains(restarted, node)) {
       has_recovered = has_recovered || is_answer;
       if (!has_recovered) calls.push_back({*time, node, point, kRecovery});
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <ranges>
 
 #include "harness/search/fuzz/naming.h"
 #include "harness/search/fuzz/symptoms.h"
@@ -15,7 +16,16 @@ std::vector<Needs> expected_needs(FailureClass failure, const RunEffects& run, c
   std::set<Needs> possible = {{}};
   for (const Need& one : run.all()) {
     for (const Need& other : run.all()) {
-      if (one == other || !one.is_place() || !other.is_place()) possible.insert({one, other});
+      const bool has_role = one.kind == Need::Kind::kRole || other.kind == Need::Kind::kRole;
+      if (!has_role && (one == other || !one.is_place() || !other.is_place())) possible.insert({one, other});
+    }
+  }
+  const std::vector<Need> roles = run.of_kind(Need::Kind::kRole);
+  for (const Needs& faults : std::set(possible)) {
+    for (const auto& [one, other] : std::views::cartesian_product(roles, roles)) {
+      Needs needs = faults;
+      needs.insert({one, other});
+      if (!faults.empty()) possible.insert(std::move(needs));
     }
   }
   std::vector<Needs> expected;
@@ -43,10 +53,14 @@ std::pair<Naming, Needs> needs_of(Replays& replays, const Replay& run, const Fai
 }
 
 // What is left of `run` for other bugs. A disconnection may have stood in for faults of other kinds, or be the tour.
-Experiment rest_of(const Replay& run, const Needs& needs, const Naming& naming) {
+Experiment rest_of(const Replay& run, Needs needs, const Naming& naming) {
+  const auto is_role = [](const Need& need) { return need.kind == Need::Kind::kRole; };
+  const Needs roles(std::from_range, needs | std::views::filter(is_role));
+  std::erase_if(needs, is_role);
   if (needs.empty()) return run.experiment();
   const Need& narrowest = *needs.rbegin();
-  Experiment rest = run.effects.without({narrowest});
+  const bool is_of_roles = !roles.empty() && narrowest.kind <= Need::Kind::kDiskError;
+  Experiment rest = is_of_roles ? run.effects.without(narrowest, roles) : run.effects.without({narrowest});
   if (narrowest.kind <= Need::Kind::kAway) rest = rest.without_lines(naming.culprits());
   if (rest == run.experiment()) rest.has_tour = false;
   return rest;

@@ -95,7 +95,7 @@ bool add_episodes(RunSettings& s, const SwarmFrame& frame, const nemesis::Episod
   if (plot.patience > Millis(0)) {
     s.cluster.request_timeout =
         std::max<Millis>(s.cluster.request_timeout, std::min<Millis>(plot.patience, std::chrono::minutes(1)));
-    s.concurrency = std::max(s.concurrency, 8 * s.nodes);
+    s.concurrency = std::max(s.concurrency, 8 * serving_nodes(s));
   }
   RunSettings typed = s;
   (void)read_flags(frame.flags, typed);

@@ -54,6 +54,7 @@ bool is_outage(const FailureClass& failure) {
 
 std::string title_of(const FailureClass& failure) {
   if (has_common_title(failure)) return std::string(row_of(*failure.symptom).title);
+  if (checkers::anomaly_named(failure.anomaly) == checkers::Anomaly::kBrokenRule) return failure.checker + " is broken";
   return fmt::format("{}: {}{}{}", failure.checker, checkers::title_of_anomaly(failure.anomaly),
                      failure.signature.empty() ? "" : ": ", without_wildcards(failure.signature));
 }

@@ -55,7 +55,7 @@ std::expected<KnownFindings, std::string> KnownFindings::read(const std::filesys
   };
   const auto is_name = [](const std::string& line) {
     return symptom_titled(singly_spaced(line.substr(0, line.find_first_of("(*")))) ||
-           (line.starts_with('*') && line.contains(kNeeds));
+           (line.starts_with('*') && line.contains(kNeeds)) || line.starts_with("rule ");
   };
   return read_known_names(file, is_checker, "set: lost addition", is_name)
       .transform([](std::vector<std::string> names) { return KnownFindings{std::move(names)}; });

@@ -9,7 +9,7 @@ namespace harness {
 SearchMemory::SearchMemory(const SwarmFrame& frame, const SearchStrategy& strategy) {
   using enum nemesis::FaultEvent::Action;
   const RunSettings usual = strategy.sample(frame, {{"sim", ""}}).value_or(simulated_run(strategy.system()));
-  nodes_ = node_names(usual.nodes);
+  nodes_ = nemesis_settings(usual).nodes;
   faults_ = crashes_ = survivable_crashes(frame, usual);
   if (allows(frame, "pause") && usual.nodes > 1) faults_.push_back(kPause);
   if (allows(frame, "partition") && usual.nodes > 1) faults_.push_back(kPartition);

@@ -57,7 +57,7 @@ PlayOptions MomentWatcher::options() {
 std::vector<RunMoment> MomentWatcher::moments(const Played& played, const RunSettings& settings, Millis since,
                                               uint64_t seed) const {
   constexpr size_t kFirstFew = 3;
-  const std::vector<std::string> nodes = node_names(settings.nodes);
+  const std::vector<std::string> nodes = nemesis_settings(settings).nodes;
   const Millis from = std::max(since, calm_start_of(settings).fault_delay), end = main_phase_length(settings);
   std::map<std::string, std::vector<RunMoment>> by_kind;
   const auto add = [&](RunMoment moment) {

@@ -54,7 +54,8 @@ bool Naming::confirms(const Needs& needs) {
     return std::ranges::all_of(needs, is_needed) && (others.empty() || fails_without(others));
   }
   if (!others.empty() && !fails_without(others)) return false;
-  if (needs == Needs{{kRestart}}) disconnect_instead(kRestart);
+  const auto is_restart_or_role = [](const Need& need) { return need.kind == kRestart || need.kind == kRole; };
+  if (needs.contains({kRestart}) && std::ranges::all_of(needs, is_restart_or_role)) disconnect_instead(kRestart);
   return run_->effects.has_all(needs) && has(kAway) == needs.contains({kAway}) &&
          (needs.size() < 2 || std::ranges::all_of(needs, is_needed));
 }
@@ -97,6 +98,7 @@ void Naming::weaken_faults() {
   }
   for (const Need::Kind kind : {kDiskError, kDelay, kRestart}) disconnect_instead(kind);
   if (has(kRestart) && has(kAway) && !fails_nearby_without({{kRestart}})) fails_nearby_without({{kAway}});
+  for (const Need& role : run_->effects.of_kind(kRole)) fails_nearby_without({role});
 }
 
 // Whether the store crashes or stops serving only in the replay without this effect, which may hide the symptom.

@@ -12,7 +12,7 @@
 namespace harness {
 namespace {
 
-constexpr std::string_view kNoFault = "no fault", kBetweenNeeds = " and ";
+constexpr std::string_view kNoFault = "no fault", kBetweenNeeds = " and ", kBeforeRoles = " on ";
 
 // In the order of Need::Kind. The subject of a need follows its `words`, and replaces the {} of its `clause`.
 constexpr struct NeedRow {
@@ -27,6 +27,7 @@ constexpr struct NeedRow {
     {"shutdown", "shutdown", "a node is shut down"},
     {"power-loss", "power loss", "the power fails"},
     {"torn", "torn writes", "writes are torn"},
+    {"role", "", ""},
     {"crash-point", "kill after ", "a node is killed after {}"},
     {"unsynced", "unsynced ", "a power cut undoes the {}"},
     {"failed-call", "failed ", "a disk fails the {}"},
@@ -52,13 +53,18 @@ std::string clause_of(std::string_view words) {
 }  // namespace
 
 std::string to_text(const Needs& needs) {
-  std::set<std::string> words;
-  for (const Need& need : needs) words.insert(words_of_need(need));
-  return needs.empty() ? std::string(kNoFault) : fmt::format("{}", fmt::join(words, kBetweenNeeds));
+  std::set<std::string> words, roles;
+  for (const Need& need : needs) (need.kind == Need::Kind::kRole ? roles : words).insert(words_of_need(need));
+  if (words.empty()) return std::string(kNoFault);
+  return fmt::format("{}{}{}", fmt::join(words, kBetweenNeeds), roles.empty() ? "" : kBeforeRoles,
+                     fmt::join(roles, ", "));
 }
 
 std::string circumstances_of(std::string_view needs) {
   if (needs == kNoFault) return "even without faults";
+  if (const size_t at = needs.rfind(kBeforeRoles); at != std::string_view::npos)
+    return fmt::format("{}, and that hits {}", circumstances_of(needs.substr(0, at)),
+                       needs.substr(at + kBeforeRoles.size()));
   std::vector<std::string> clauses;
   for (const auto words : std::views::split(needs, kBetweenNeeds))
     clauses.push_back(clause_of(std::string_view(words)));

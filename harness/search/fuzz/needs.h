@@ -22,12 +22,13 @@ struct Need {
     kShutdown,
     kPowerLoss,
     kTorn,
+    kRole,        // a fault hits a node that runs this program
     kCrashPoint,  // the node's last change to its files
     kUnsynced,    // a change that a power cut undid
     kFailedCall,
   };
   Kind kind = Kind::kOther;
-  std::string subject = {};  // the name of a kOther or kCustom; the call and the file of a place
+  std::string subject = {};  // the name of a kOther, kCustom or kRole; the call and the file of a place
 
   // Whether it has a file or a crash point, and so points to one place in the store's code.
   bool is_place() const { return kind >= Kind::kCrashPoint; }
@@ -35,7 +36,7 @@ struct Need {
 };
 using Needs = std::set<Need>;
 
-std::string to_text(const Needs& needs);  // "disconnection and restart", or "no fault"
+std::string to_text(const Needs& needs);  // "disconnection and restart", "restart on worker", or "no fault"
 // For such a text in a list of known findings: "when a node is away and a node restarts".
 std::string circumstances_of(std::string_view needs);
 

@@ -138,10 +138,11 @@ Experiment experiment_in(const checkers::Value& value) {
 }
 
 RunEffects::RunEffects(Experiment experiment, const RunSettings& settings, const Played& played)
-    : experiment_(std::move(experiment)) {
+    : experiment_(std::move(experiment)), programs_by_node_(settings.cluster.programs_by_node) {
   using enum Need::Kind;
+  const std::vector<std::string> nodes = nemesis_settings(settings).nodes;
   for (const checkers::NodeExit& exit : played.history.exits) {
-    if (exit.expected || !std::ranges::contains(played.history.test.nodes, exit.node)) continue;
+    if (exit.expected || !std::ranges::contains(nodes, exit.node)) continue;
     const Millis at = std::min(time_in_schedule(exit.time, settings) + Millis(1), experiment_.length);
     exits_.push_back(nemesis::event_of(at, LineAction::kKill, {exit.node}));
     add({kRestart});
@@ -161,7 +162,48 @@ RunEffects::RunEffects(Experiment experiment, const RunSettings& settings, const
     if (!effect || (effect->kind == kRestart && played.history.exits.empty())) continue;
     if (effect->kind != kTorn || has({kPowerLoss})) add(*effect);
     if (line.action == LineAction::kTerminate) add({kShutdown});
+    std::vector<std::string> victims = line.nodes;
+    for (const nemesis::Cut& cut : line.cuts) victims.insert(victims.end(), {cut.from, cut.to});
+    for (const std::string& victim : victims) {
+      const std::optional<Need> role = nemesis::is_placeholder(victim, line) ? std::nullopt : role_of(victim);
+      if (role) add(*role);
+    }
   }
+}
+
+std::optional<Need> RunEffects::role_of(const std::string& node) const {
+  const auto program = programs_by_node_.find(programs_by_node_.contains(node) ? node : "");
+  if (program == programs_by_node_.end()) return std::nullopt;
+  return Need{Need::Kind::kRole, program->second};
+}
+
+void RunEffects::spare_roles(const Needs& roles, const std::optional<Need>& only, Experiment& rest) const {
+  std::vector<nemesis::FaultEvent> without_victims;
+  for (nemesis::FaultEvent& line : rest.faults) {
+    const auto is_spared = [&](const std::string& node) {
+      const std::optional<Need> role = nemesis::is_placeholder(node, line) ? std::nullopt : role_of(node);
+      return role && roles.contains(*role);
+    };
+    if (!need_of(line) || (only && need_of(line) != only)) continue;
+    nemesis::FaultEvent narrower = line;
+    std::erase_if(narrower.nodes, is_spared);
+    std::erase_if(narrower.cuts, [&](const nemesis::Cut& cut) { return is_spared(cut.from) || is_spared(cut.to); });
+    if (narrower == line) continue;
+    if (narrower.nodes.empty() && narrower.cuts.empty()) {
+      without_victims.push_back(line);
+      continue;
+    }
+    line = std::move(narrower);
+    if (line.action == LineAction::kPartition)
+      std::tie(line.shape, line.sides) = std::pair("link", decltype(line.sides)());
+  }
+  rest = rest.without_lines(without_victims);
+}
+
+Experiment RunEffects::without(const Need& fault, const Needs& roles) const {
+  Experiment rest = experiment_;
+  spare_roles(roles, fault, rest);
+  return rest;
 }
 
 void RunEffects::add(const Need& effect) {
@@ -175,9 +217,7 @@ void RunEffects::add_crash(const checkers::Event& record, Millis at, const FileE
     const nemesis::FaultEvent& line = experiment_.faults[i];
     if (!nemesis::kills(line.action) || !may_have_caused(line, record, at)) continue;
     const bool is_exact = line.point || !end.next.empty();
-    if (line.point ? line.point->call == nemesis::CrashPoint::Call::kAnswer
-                   : !is_exact && end.call == FileEffect::Call::kWrite)
-      return;
+    if (line.point ? line.point->is_message() : !is_exact && end.call == FileEffect::Call::kWrite) return;
     crashes_.push_back({i, at, need_of(end), is_exact});
     return add(crashes_.back().point);
   }
@@ -205,7 +245,7 @@ Needs RunEffects::beyond(const Needs& needs) const {
   Needs others(effects_.begin(), effects_.end());
   for (const Need& need : needs) {
     others.erase(need);
-    if (need.kind >= kShutdown) others.erase({kRestart});
+    if (need.kind >= kShutdown && need.kind != kRole) others.erase({kRestart});
     if (need.kind == kUnsynced) others.erase({kPowerLoss});
     if (need.kind == kFailedCall) others.erase({kDiskError});
   }
@@ -253,6 +293,7 @@ Experiment RunEffects::without(const Needs& needs, Moved moved) const {
   if (keeps_disk || std::ranges::contains(needs, Kind::kFailedCall, &Need::kind))
     rest.faults.insert(rest.faults.end(), exits_.begin(), exits_.end());
   sort_by_time(rest.faults);
+  spare_roles(needs, std::nullopt, rest);
   std::vector<nemesis::FaultEvent> unwanted = rest.faults;
   std::erase_if(unwanted, [&needs](const auto& line) { return !need_of(line) || !needs.contains(*need_of(line)); });
   return rest.without_lines(unwanted);

@@ -1,6 +1,7 @@
 // What the faults of a database's run did, and how to replay the run with fewer or weaker ones.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -47,6 +48,8 @@ class RunEffects {
   enum class Moved { kAfterAnswer, kToFixedTime };
   // What else these effects imply stays: a power cut becomes a kill, and so does an exit on a failing disk.
   Experiment without(const Needs& needs, Moved moved = Moved::kAfterAnswer) const;
+  // Spares these roles the faults of one kind, and keeps all others.
+  Experiment without(const Need& fault, const Needs& roles) const;
 
  private:
   struct Crash {
@@ -57,10 +60,13 @@ class RunEffects {
   };
 
   void add(const Need& effect);
+  std::optional<Need> role_of(const std::string& node) const;
+  void spare_roles(const Needs& roles, const std::optional<Need>& only, Experiment& rest) const;
   void add_crash(const checkers::Event& record, Millis at, const FileEffect& end);
   void move(const Crash& crash, Moved moved, std::vector<nemesis::FaultEvent>& faults) const;
 
   Experiment experiment_;
+  std::map<std::string, std::string> programs_by_node_;  // as in ClusterSettings
   std::vector<Need> effects_;
   std::vector<Crash> crashes_;
   std::vector<nemesis::FaultEvent> exits_;  // a kill for each exit that the harness had not asked for

@@ -115,8 +115,8 @@ bool has_tours(const SwarmFrame& frame) { return frame.has_tours.value_or(allows
 // count on its replicas for other faults. `s` is a usual run of the search.
 std::optional<SwarmFrame> with_one_node(SwarmFrame frame, const RunSettings& s) {
   const std::vector<FaultAction> crashes = survivable_crashes(frame, s);
-  if (s.nodes == 1 || crashes.empty() || frame.flags.contains("nodes") || frame.flags.contains("aim") ||
-      !flag_against_episodes(frame).empty())
+  if (s.nodes == 1 || !s.cluster.roles.empty() || crashes.empty() || frame.flags.contains("nodes") ||
+      frame.flags.contains("aim") || !flag_against_episodes(frame).empty())
     return std::nullopt;
   frame.flags["nodes"] = "1";
   frame.has_tours = false;
@@ -162,7 +162,7 @@ class ServerStrategy : public SearchStrategy {
     if (!calm) return {};
     Pace pace = calibrated(frame, *calm);
     if (pace.clients == 0) return pace;  // the store does not run
-    if (has_tours(frame)) pace.tours = tours_of(frame);
+    if (has_tours(frame) && calm->cluster.roles.empty()) pace.tours = tours_of(frame);
     pace.alone = pace_alone(frame, *calm);
     return pace;
   }
@@ -195,7 +195,7 @@ class ServerStrategy : public SearchStrategy {
     std::vector<std::string> all;
     if (s.disk_rules != "strict" && may_cut_power(frame, s))
       all.emplace_back("power cuts that keep only what POSIX promises (--disk-rules strict)");
-    if (s.nodes > 1 && frame.pace.tours.empty())
+    if (s.nodes > 1 && s.cluster.roles.empty() && frame.pace.tours.empty())
       all.push_back(fmt::format("what only a tour shows of followers ({})",
                                 has_tours(frame) ? "none is possible here" : "--tour"));
     if (!frame.nemeses.empty()) return all;
@@ -263,7 +263,7 @@ class ServerStrategy : public SearchStrategy {
     if (frame.flags.contains("nodes")) typed["nodes"] = frame.flags.at("nodes");  // the quorums follow from it
     RunSettings s = settings_of(with_cluster_flags(typed, frame), system_).value_or(simulated_run(system_, workload));
     s.cluster.seed = seed;
-    s.concurrency = std::max({frame.pace.clients, 4 * s.nodes, has_transactions(s) ? 10 : 0});
+    s.concurrency = std::max({frame.pace.clients, 4 * serving_nodes(s), has_transactions(s) ? 10 : 0});
     if (!frame.target.empty()) s.target = frame.target;
     if (const auto tour = frame.pace.tours.find(workload); tour != frame.pace.tours.end()) s.given_tour = tour->second;
     nemesis::EpisodeSettings store = episodes_of_servers(s, frame, system_);

@@ -19,7 +19,7 @@ std::vector<nemesis::Cut> links_in(const checkers::Value& pairs) {
 
 StandIns::StandIns(const Experiment& experiment, const RunSettings& settings, const Played& played)
     : experiment_(experiment),
-      nodes_(played.history.test.nodes),
+      nodes_(nemesis_settings(settings).nodes),
       election_(nemesis::outlasting(std::max(Millis(1'000), settings.cluster.faults.elects_within))),
       cuts_{{Millis(0), {}}} {
   for (const checkers::Event& record : played.history.events) {

@@ -69,7 +69,8 @@ bool is_only_a_wrong_sum(const FailureClass& failure, const Played& played) {
 }  // namespace
 
 std::optional<Symptom> symptom_of(const FailureClass& failure) {
-  if (!failure.signature.empty() || failure.checker == "crashes") return std::nullopt;
+  if (failure.checker == "crashes" || failure.checker == "assertions") return std::nullopt;
+  if (!failure.signature.empty()) return Symptom::kOther;
   const checkers::Anomaly anomaly = checkers::anomaly_named(failure.anomaly);
   if (failure.checker == "recovery" && anomaly != checkers::Anomaly::kToleranceIsLost) return Symptom::kNoRecovery;
   return symptom_of_anomaly(anomaly);
@@ -100,7 +101,8 @@ bool has_name(const FailureClass& failure, const std::string& name) {
   FailureClass with_symptom = failure;
   with_symptom.symptom = symptom_of(failure);
   const std::string title = failure.signature.empty() ? name.substr(0, name.find(" (")) : name;
-  return fits_line(title, title_of(failure)) || title == title_of(with_symptom);
+  return fits_line(title, title_of(failure)) || title == title_of(with_symptom) ||
+         (with_symptom.symptom && name.starts_with(title_of(with_symptom) + " ("));
 }
 
 }  // namespace harness

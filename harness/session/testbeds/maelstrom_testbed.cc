@@ -21,7 +21,7 @@ checkers::Map quorums_in_init(const RunSettings& settings) {
 maelstrom::Cluster::Setup programs_setup(const RunSettings& settings, const std::filesystem::path& logs,
                                          const FileGuard& guard) {
   const ProgramSettings& rules = settings.programs;
-  return {.names = node_names(settings.nodes + settings.cluster.spares, rules.first_node),
+  return {.names = node_names(settings),
           .seed = settings.cluster.seed,
           .logs = logs,
           .pace = settings.sim ? maelstrom::on_virtual_time() : maelstrom::in_real_time(),

@@ -127,7 +127,8 @@ std::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
                                      .limits = settings.cluster.limits,
                                      .guard = with_outputs,
                                      .images = system.traits().images ? *system.traits().images : ImageSetup(),
-                                     .disks = disks ? absolute(disks->path()) : ""});
+                                     .disks = disks ? absolute(disks->path()) : "",
+                                     .names = node_names(settings)});
     if (local) on_this_machine = local->get();
     hosts = std::move(local);
   } else {

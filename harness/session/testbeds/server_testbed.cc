@@ -98,7 +98,7 @@ std::expected<std::unique_ptr<Testbed>, RunError> make_server_testbed(const RunS
     return std::unexpected(RunError{kBadArguments, "--sim: " + why});
   auto scratch = directory.empty() ? std::make_unique<Scratch>("logs") : nullptr;
   servers::ServerHosts::Setup setup{
-      .names = node_names(settings.nodes + settings.cluster.spares),
+      .names = node_names(settings),
       .logs = scratch ? scratch->path() : directory,
       .disk_rules = faults::kDiskRulesByName.at(settings.disk_rules.empty() ? "linux" : settings.disk_rules),
       .limits = settings.cluster.limits,

@@ -54,8 +54,9 @@ std::optional<nemesis::CrashPoint> point_before(Kernel& kernel, const vtime::Cal
     const ino_t inode =
         row->descriptor == 0 ? inode_of_socket(call.first_status()) : inode_of_socket(call.descriptor(row->descriptor));
     if (const Socket* socket = kernel.tcp.find(inode)) {
-      if (socket->remote.ip != Network::kClients) return std::nullopt;
-      return nemesis::CrashPoint{.call = PointCall::kAnswer};
+      if (socket->remote.is_loopback()) return std::nullopt;
+      return nemesis::CrashPoint{.call =
+                                     socket->remote.ip == Network::kClients ? PointCall::kAnswer : PointCall::kSend};
     }
   }
   const std::string name = kernel.disk->name_of(

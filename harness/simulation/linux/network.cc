@@ -5,12 +5,12 @@
 
 namespace harness::servers {
 
-std::string Network::name_of(uint32_t host) {
-  return host == kClients ? "clients" : "n" + std::to_string(host - kFirstNode + 1);
+std::string Network::name_of(uint32_t host) const {
+  return host - kFirstNode < nodes_.size() ? nodes_[host - kFirstNode] : "clients";
 }
 
 bool Network::reaches(Endpoint remote) const {
-  return remote.is_loopback() || remote.ip == kClients || remote.ip - kFirstNode < nodes_;
+  return remote.is_loopback() || remote.ip == kClients || remote.ip - kFirstNode < nodes_.size();
 }
 
 bool Network::passes(Link link, uint64_t drawn) {

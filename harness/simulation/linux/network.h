@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "harness/simulation/linux/world.h"
 
@@ -36,10 +37,10 @@ class Network {
   static constexpr uint64_t kNeverLost = 0;                                  // in place of a random number
   using Link = std::pair<uint32_t, uint32_t>;                                // from, to
 
-  Network(const World& world, size_t nodes) : world_(world), nodes_(nodes) {}
+  Network(const World& world, std::vector<std::string> nodes) : world_(world), nodes_(std::move(nodes)) {}
 
   static Link link_to(Endpoint remote, uint32_t from) { return {from, remote.is_loopback() ? from : remote.ip}; }
-  static std::string name_of(uint32_t host);
+  std::string name_of(uint32_t host) const;
   bool reaches(Endpoint remote) const;
 
   bool passes(Link link, uint64_t drawn);
@@ -54,7 +55,7 @@ class Network {
 
  private:
   const World& world_;
-  const size_t nodes_;
+  const std::vector<std::string> nodes_;
 };
 
 }  // namespace harness::servers

@@ -22,7 +22,7 @@ ServerHosts::ServerHosts(World& world, Sandbox sandbox, Setup setup)
     : world_(world),
       sandbox_(std::move(sandbox)),
       setup_(std::move(setup)),
-      network_(world, setup_.names.size()),
+      network_(world, setup_.names),
       tcp_(world, sandbox_, network_),
       udp_(world, sandbox_, network_),
       harness_(std::make_shared<SocketUser>(SocketUser{"harness", Network::kClients})),
@@ -268,7 +268,7 @@ void ServerHosts::watch_calls(const CallWatcher& watcher) {
   call_watcher_ = watcher;
   if (!observer_.on_call) return;
   call_watcher_ = [this, watcher](const std::string& node, const nemesis::CrashPoint& point) {
-    observer_.on_call(node, point);
+    if (point.call != nemesis::CrashPoint::Call::kSend) observer_.on_call(node, point);
     return watcher && watcher(node, point);
   };
 }

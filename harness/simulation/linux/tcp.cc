@@ -217,7 +217,7 @@ void Tcp::send(Socket& socket, Segment segment) {
          "only a SYN is sent before the connection is open, and nothing after it is closed");
   constexpr std::string_view kNames[] = {" SYN", "", " FIN", " RST"};
   const Link link = link_of(socket);
-  const std::string host = Network::name_of(link.second);
+  const std::string host = network_.name_of(link.second);
   world_.note(socket.user->name,
               fmt::format("{}:{}{}", host, socket.remote.port, kNames[static_cast<int>(segment.kind)]), segment.bytes);
   const uint64_t drawn = sim::mix(socket.identity + socket.segments++);

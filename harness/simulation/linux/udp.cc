@@ -87,7 +87,7 @@ void Udp::collect(UdpSocket& socket) {
 
 void Udp::transmit(UdpSocket& socket, Endpoint remote, std::string bytes) {
   const Network::Link link = Network::link_to(remote, socket.user->host);
-  world_.note(socket.user->name, fmt::format("{}:{} UDP", Network::name_of(link.second), remote.port), bytes);
+  world_.note(socket.user->name, fmt::format("{}:{} UDP", network_.name_of(link.second), remote.port), bytes);
   socket.user->has_sent = true;
   const uint64_t flow = world_.draw({hash_of(socket.user->name), remote.ip, remote.port, IPPROTO_UDP});
   const uint64_t drawn = sim::mix(flow + sent_[flow]++);

@@ -63,7 +63,7 @@ ClusterSettings settings_for_carts(ClusterSettings settings) {
 }
 
 Traits maelstrom_traits() {
-  static const MaelstromRules kRules;
+  static const MaelstromRules kNodeRules;
   using enum Capability;
   Traits traits{
       .name = "maelstrom",
@@ -78,7 +78,7 @@ Traits maelstrom_traits() {
   traits.has_leader = true;
   traits.max_outage = std::chrono::milliseconds::max();
   traits.settings.replicas = traits.nodes;
-  traits.settings.rules = &kRules;
+  traits.settings.rules = &kNodeRules;
   traits.settings.plain = true;
   traits.settings_by_workload["cart"] = settings_for_carts(traits.settings);
   traits.dumps = &json_dumps_of_carts();

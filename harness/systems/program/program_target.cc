@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "harness/base/command.h"
 #include "harness/systems/client.h"
@@ -66,8 +67,12 @@ Placeholders client_placeholders(const TargetFile& target, const ClusterSettings
 
 Placeholders node_placeholders(const TargetFile& target, const ClusterSettings& settings,
                                const std::vector<Host>& hosts, const Host& own) {
+  const nemesis::Role* role = nemesis::role_of(settings.roles, own.name);
+  const std::string number = role == nullptr           ? replaced(own.name, "n", "")
+                             : role->nodes.size() == 1 ? "1"
+                                                       : own.name.substr(role->name.size());
   return with_shared({{{"name", own.name},
-                       {"number", replaced(own.name, "n", "")},
+                       {"number", number},
                        {"ip", own.ip},
                        {"port", std::to_string(own.port)},
                        {"data", own.directory.string()},
@@ -139,6 +144,8 @@ Traits traits_of(const TargetFile& target) {
   traits.may_change = target.may_change;
   traits.workload_program = target.workload;
   traits.model_program = target.model;
+  traits.may_fail = target.may_fail;
+  if (!target.rules.empty()) traits.capabilities.push_back(Capability::kRules);
   if (target.settings.survives_kill()) traits.capabilities.push_back(Capability::kRestart);
   if (target.promises.contains("lin-kv")) traits.capabilities.push_back(Capability::kCas);
   if (target.siblings) traits.capabilities.push_back(Capability::kSiblings);
@@ -162,7 +169,7 @@ Traits traits_of(const TargetFile& target) {
 
 class ProgramTarget : public System {
  public:
-  ProgramTarget(TargetFile target, TargetImages images, Words become)
+  ProgramTarget(TargetFile target, TargetImages images, std::map<std::string, Words> become)
       : System(traits_of(target)), target_(std::move(target)), images_(std::move(images)), become_(std::move(become)) {
     traits_.images = images_.setup();
   }
@@ -177,7 +184,7 @@ class ProgramTarget : public System {
     const SingleNode own = target_.settings_of(hosts[index].name);
     const auto as_node = [&](const Words& words) {
       if (images_.runs_nodes()) return images_.node(hosts[index], for_node(words), for_node(own.environment));
-      return on_host(for_node(words), for_node(own.environment));
+      return on_host(for_node(words), for_node(own.environment), own.user);
     };
     const auto as_command = [&](const Words& words, bool in_image) {
       return in_image ? images_.command_on(hosts[index], for_node(words), for_node(own.environment)) : filled(words);
@@ -190,7 +197,12 @@ class ProgramTarget : public System {
                   .join = filled(target_.join),
                   .leave = filled(target_.leave),
                   .old_node = target_.old_node.empty() ? Words() : as_node(target_.old_node),
-                  .integrity = on_host(filled(target_.integrity), filled(own.environment))};
+                  .integrity = on_host(filled(target_.integrity), filled(own.environment)),
+                  .rules = filled(target_.rules)};
+    for (const nemesis::Role& role : settings.roles) {
+      const SingleNode job = target_.settings_of(role.name);
+      if (role.nodes.empty()) launch.jobs[role.name] = on_host(filled(job.command), filled(job.environment), job.user);
+    }
     for (const auto& [name, fault] : target_.faults) {
       Words restart = for_node(fault.restart_with);
       if (!restart.empty()) restart.insert(restart.begin(), launch.node.begin(), launch.node.end());
@@ -255,9 +267,9 @@ class ProgramTarget : public System {
   DataType first_data() const { return workloads::data_of(target_.workloads.front()); }
 
   // Extends the command so that it runs with `environment`, and as the user that the target file names.
-  Words on_host(const Words& command, const Words& environment) const {
+  Words on_host(const Words& command, const Words& environment, const std::string& role_user = "") const {
     if (command.empty()) return {};
-    Words words = become_;
+    Words words = become_.at(role_user);
     if (!environment.empty()) words.emplace_back("/usr/bin/env");
     words.insert(words.end(), environment.begin(), environment.end());
     words.insert(words.end(), command.begin(), command.end());
@@ -266,7 +278,7 @@ class ProgramTarget : public System {
 
   const TargetFile target_;
   const TargetImages images_;
-  const Words become_;
+  const std::map<std::string, Words> become_;  // for the user of each role, and under "" for that of the whole file
 };
 
 // True if the program of this field, such as "ready.command", is that of an image.
@@ -300,6 +312,7 @@ std::expected<std::unique_ptr<System>, std::string> make_program_target(const st
                                                           {"members.leave", &target->leave},
                                                           {"upgrade.from", &target->old_node},
                                                           {"integrity.command", &target->integrity},
+                                                          {"rules.command", &target->rules},
                                                           {"client.command", &target->client},
                                                           {"workload.command", &target->workload},
                                                           {"model.command", &target->model}};
@@ -309,11 +322,10 @@ std::expected<std::unique_ptr<System>, std::string> make_program_target(const st
     if (auto filled = fill_in(fault.restart_with, host); !filled)
       return bad(fmt::format("fault.{}.restart_with", name), filled.error());
   }
-  for (auto& [name, own] : target->single_nodes) {
-    commands.emplace_back(fmt::format("node.{}.command", name), &own.command);
-    commands.emplace_back(fmt::format("node.{}.ready", name), &own.ready);
-    if (auto filled = fill_in(own.environment, host); !filled)
-      return bad(fmt::format("node.{}.environment", name), filled.error());
+  for (SingleNode& own : target->single_nodes | std::views::values) {
+    commands.emplace_back(own.section + ".command", &own.command);
+    commands.emplace_back(own.section + ".ready", &own.ready);
+    if (auto filled = fill_in(own.environment, host); !filled) return bad(own.section + ".environment", filled.error());
   }
   if (auto filled = fill_in(target->environment, host); !filled) return bad("environment", filled.error());
   for (const auto& [field, command] : commands) {
@@ -333,7 +345,13 @@ std::expected<std::unique_ptr<System>, std::string> make_program_target(const st
   if (!images) return bad(images.error().field, images.error().why);
   auto become = become_user(images->runs_nodes() ? "" : target->user);
   if (!become) return bad("user", become.error());
-  return std::make_unique<ProgramTarget>(std::move(*target), std::move(*images), std::move(*become));
+  std::map<std::string, Words> users = {{"", *become}};
+  for (const SingleNode& own : target->single_nodes | std::views::values) {
+    become = become_user(own.user);
+    if (!become) return bad(own.section + ".user", become.error());
+    users.emplace(own.user, *become);
+  }
+  return std::make_unique<ProgramTarget>(std::move(*target), std::move(*images), std::move(users));
 }
 
 }  // namespace harness

@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cctype>
 #include <optional>
 
 #include <strings.h>
@@ -13,7 +12,8 @@
 #include "harness/base/command.h"
 #include "harness/systems/definite_errors.h"
 #include "harness/systems/program/replaced.h"
-#include "harness/systems/program/toml_fields.h"
+#include "harness/systems/program/target_fields.h"
+#include "harness/systems/program/target_roles.h"
 #include "harness/systems/store_rules.h"
 
 namespace harness {
@@ -63,12 +63,6 @@ std::string names_of(const Placeholders& known) {
   return fmt::format("{}", fmt::join(names, ", "));
 }
 
-// Reads a command, and notes its line for later errors.
-void read_words(Fields& fields, std::string_view name, Words& command, TargetFile& target) {
-  fields.words(name, command);
-  if (fields.has(name)) target.lines[fields.full_name(name)] = fields.line_of(name);
-}
-
 // Reads a section whose only field is `command`.
 template <Words TargetFile::*command>
 std::string read_command(Fields& fields, TargetFile& target) {
@@ -113,6 +107,17 @@ std::string read_integrity(Fields& fields, TargetFile& target) {
              : "";
 }
 
+std::string read_workload(Fields& fields, TargetFile& target) {
+  fields.may_have("may_fail");
+  if (fields.has("may_fail")) fields.codes("may_fail", target.may_fail.emplace());
+  return read_command<&TargetFile::workload>(fields, target);
+}
+
+std::string read_rules(Fields& fields, TargetFile& target) {
+  if (std::string error = read_command<&TargetFile::rules>(fields, target); !error.empty()) return error;
+  return target.rules.empty() ? "[rules] command is missing: give the program that checks your rules" : "";
+}
+
 std::string read_log_patterns(Fields& fields, TargetFile& target) {
   for (const auto& [name, patterns] :
        {std::pair("never", &target.never_logged), {"sometimes", &target.sometimes_logged}}) {
@@ -152,14 +157,6 @@ std::string read_fault(const std::string& name, const toml::table& section, Targ
                              : "";
 }
 
-// Whether `name` can be used as a word in a schedule and in a comma-separated list.
-bool is_plain_name(std::string_view name) {
-  const auto is_plain = [](unsigned char letter) {
-    return std::isalnum(letter) != 0 || letter == '-' || letter == '_';
-  };
-  return !name.empty() && std::all_of(name.begin(), name.end(), is_plain);
-}
-
 std::string read_faults(Fields& faults, TargetFile& target) {
   for (const auto& [key, value] : faults.table()) {
     const toml::table* fault = faults.section(key.str());
@@ -184,19 +181,6 @@ std::string read_headers(Fields& client, Requests& requests) {
       if (::strcasecmp(own, name.c_str()) == 0) fields.refuse(name, "this header is up to the harness");
     }
   }
-  return fields.error();
-}
-
-std::string read_variables(Fields& fields, Words& environment, TargetFile& target) {
-  for (const auto& [key, value] : fields.table()) {
-    std::string text;
-    fields.text(key.str(), text);
-    if (!is_plain_name(replaced(std::string(key.str()), ".", "_")) || key.str().front() == '-')
-      fields.refuse(key.str(), "this is not a valid name for an environment variable");
-    environment.push_back(fmt::format("{}={}", key.str(), text));
-  }
-  const std::string prefix = fields.full_name("");
-  target.lines[prefix.substr(0, prefix.size() - 1)] = static_cast<int>(fields.table().source().begin.line);
   return fields.error();
 }
 
@@ -281,7 +265,8 @@ void refuse_shared_host_names(Fields& fields, const TargetFile& target) {
 
 std::string read_single_node(const std::string& name, const toml::table& section, TargetFile& target) {
   SingleNode& node = target.single_nodes[name];
-  Fields fields(section, fmt::format("node.{}.", name));
+  node.section = "node." + name;
+  Fields fields(section, node.section + ".");
   read_words(fields, "command", node.command, target);
   read_words(fields, "ready", node.ready, target);
   fields.text("hostname", node.host_name);
@@ -444,12 +429,15 @@ std::string what_is_missing(const TargetFile& target) {
       return R"(promises: a log is "eventual" or "linearizable")";
   }
   const bool custom = target.promises.contains("custom");
-  if (target.workload.empty() == custom || target.model.empty() == custom)
-    return "\"custom\" in workloads, [workload] command and [model] command must be given together, but one of them is "
-           "missing";
-  if (custom && !target.promises.at("custom").linearizable()) return "promises: custom needs \"linearizable\"";
+  if (target.workload.empty() == custom || (!custom && !target.model.empty()))
+    return "\"custom\" in workloads and [workload] command must be given together, and [model] needs both";
+  if (custom && target.model.empty() && target.rules.empty())
+    return "nothing would check the workload custom: add [rules] or [model]";
+  if (custom && target.promises.at("custom").linearizable() == target.model.empty())
+    return target.model.empty() ? "promises: custom can be checked as \"linearizable\" only with a [model]"
+                                : "promises: custom needs \"linearizable\" to be checked against its [model]";
   if (target.repair_seconds > 0 && !target.dumps) return "repair_seconds needs dumps = true in [client]";
-  if (target.node.empty() && target.node_image.source.empty())
+  if (target.node.empty() && target.node_image.source.empty() && target.settings.roles.empty())
     return "[node] command is missing: give the command that starts a node";
   if (target.client.empty() && target.client_image.source.empty() &&
       target.requests.protocol == Requests::Protocol::kNone) {
@@ -545,7 +533,8 @@ constexpr std::pair<std::string_view, std::string (*)(Fields&, TargetFile&)> kSe
     {"sidecar", read_command<&TargetFile::sidecar>},
     {"initialise", read_start_command<&TargetFile::initialise, &TargetFile::initialise_in_image>},
     {"ready", read_start_command<&TargetFile::ready, &TargetFile::ready_in_image>},
-    {"workload", read_command<&TargetFile::workload>},
+    {"workload", read_workload},
+    {"rules", read_rules},
     {"model", read_command<&TargetFile::model>},
     {"client", read_client},
     {"leader", read_leader},
@@ -554,7 +543,8 @@ constexpr std::pair<std::string_view, std::string (*)(Fields&, TargetFile&)> kSe
     {"integrity", read_integrity},
     {"log", read_log_patterns},
     {"fault", read_faults},
-    {"environment", read_environment}};
+    {"environment", read_environment},
+    {"role", read_roles}};
 
 // Reads what the store survives, and how it replicates and merges.
 void read_guarantees(Fields& top, TargetFile& target) {
@@ -633,10 +623,9 @@ std::string read(const toml::table& table, TargetFile& target) {
   read_may_change(top, target);
   top.text("user", target.user);
   if (top.has("user")) target.lines["user"] = top.line_of("user");
-  for (const std::string_view section : {"needs", "node", "sidecar", "initialise", "ready", "client", "leader", "fault",
-                                         "environment", "workload", "model", "members", "upgrade", "integrity", "log"})
-    top.may_have(section);
+  for (const auto& section : kSections) top.may_have(section.first);
   if (std::string error = top.error(); !error.empty()) return error;  // further errors would only be consequences
+  if (top.has("role")) refuse_beside_roles(top);
   for (const auto& [name, read_section] : kSections) {
     const toml::table* section = top.section(name);
     if (section == nullptr) continue;
@@ -644,6 +633,7 @@ std::string read(const toml::table& table, TargetFile& target) {
     if (std::string error = read_section(fields, target); !error.empty()) return error;
   }
   if (std::string error = top.error(); !error.empty()) return error;
+  target.settings.programs_by_node = programs_by_node(target);
   target.one_by_one = start == "one-by-one";
   return what_is_missing(target);
 }

@@ -45,8 +45,10 @@ struct ContainerSettings {
   std::map<std::string, std::filesystem::path> mounts;  // files of the machine, by their path in the image
 };
 
-// What differs for one node: a section such as [node.n2]. Each field may be empty.
+// What differs for one node: a section such as [node.n2], or that of its role. Each field may be empty.
 struct SingleNode {
+  std::string section;  // "node.n2" or "role.db"
+  std::string user;
   std::vector<std::string> command, ready, environment;
   std::string host_name;
   std::vector<std::string> aliases;  // further names of its host
@@ -85,6 +87,8 @@ struct TargetFile {
   std::vector<std::string> client;
   std::vector<std::string> old_node;   // the version before a rolling upgrade
   std::vector<std::string> integrity;  // succeeds if a node's data is intact
+  std::vector<std::string> rules;      // checks the user's own rules over the history
+  std::optional<std::vector<std::string>> may_fail;
   std::string node_during_integrity = "stopped";
   std::vector<std::string> never_logged, sometimes_logged;
   std::string leader_request, leader_answer;      // in place of `leader`: only the leader's answer contains the second
@@ -97,7 +101,7 @@ struct TargetFile {
   TargetImage node_image, client_image;
   ContainerSettings container;
   bool ready_in_image = false, initialise_in_image = false;
-  std::map<std::string, SingleNode> single_nodes;  // by name
+  std::map<std::string, SingleNode> single_nodes;  // by name; a job has that of its role
   // The line number of each field of the file, such as "user" or "node.command", for error messages.
   std::map<std::string, int> lines;
 

@@ -112,6 +112,23 @@ TEST(Probes, ThatANodeRefusesAreRejectedUnlessItMayHaveLeft) {
   }
 }
 
+TEST(Probes, ANodeThatStillRefusesItsDamagedFilesIsUnknown) {
+  const auto verdict = [](const std::string& fault, const std::string& victim, bool starts_again) {
+    Scenario s("register");
+    s.invoke(1, "write", "k", Value("v")).ok(1);
+    s.fault(fault, Value(Map{{"nodes", texts({victim})}}), true);
+    s.history.exits.push_back({.time = s.history.events.back().time, .node = "n2", .code = 255});
+    if (starts_again) s.fault("restart", Value(Map{{"nodes", texts({"n2"})}}), false);
+    s.fault("probe", Value(Map{{"node", "n2"}, {"asked", 16}, {"answered", 0}, {"error", "Connection refused"}}));
+    return check(s.history, "availability").verdict;
+  };
+  EXPECT_EQ(verdict("flip-bit", "n2", false), Verdict::kUnknown);
+  EXPECT_EQ(verdict("truncate-file", "n2", false), Verdict::kUnknown);
+  EXPECT_EQ(verdict("flip-bit", "n2", true), Verdict::kInvalid) << "it runs, and does not serve";
+  EXPECT_EQ(verdict("flip-bit", "n1", false), Verdict::kInvalid);
+  EXPECT_EQ(verdict("kill", "n2", false), Verdict::kInvalid);
+}
+
 TEST(Probes, AFailedRemovalExcusesARefusalOnlyIfQuorumsNeedTheDeadMember) {
   const auto verdict = [](int write_quorum, bool removal_fails) {
     Scenario s("register");
