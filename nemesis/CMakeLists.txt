@@ -30,6 +30,7 @@ cold_sources(nemesis
   faults/partition.cc
   faults/pause.cc
   faults/power_loss.cc
+  faults/stall_threads.cc
   faults/terminate.cc
   faults/upgrade.cc
   nemesis.cc

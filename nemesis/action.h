@@ -53,6 +53,14 @@ struct Trigger {
 // Placeholders like kLeader, for the two nodes of that message.
 inline constexpr std::string_view kSender = "sender", kReceiver = "receiver";
 
+// The moments at which a thread can be stalled are divided at random into `of` parts. This is one of them, from 0.
+struct MomentShare {
+  static constexpr int kMaxParts = 65'536;
+  int part = 0, of = 1;
+  friend bool operator==(const MomentShare&, const MomentShare&) = default;
+};
+inline constexpr Millis kMaxStall{60'000};
+
 struct FaultEvent {
   enum class Action {
     kPartition,  // replaces the current set of cut links by the event's `cuts`
@@ -83,6 +91,8 @@ struct FaultEvent {
     kGoodDisk,
     kPause,  // SIGSTOP: the node keeps its connections and answers nothing
     kResume,
+    kStallThreads,  // holds single threads of the nodes' running processes at random moments
+    kResumeThreads,
     kKillStorage,  // SIGKILL to a node's storage server; the node keeps running
     kLoseStorage,  // like kKillStorage, and the server's data is lost too
     kRestartStorage,
@@ -125,7 +135,8 @@ struct FaultEvent {
   int lost_percent = 0;             // bad-network: the share of messages between nodes that are lost
   int doubled_percent = 0;          // bad-network: the share of messages that are duplicated
   bool disordered = false;          // bad-network: messages overtake each other
-  Millis delay{0};                  // slow-links: added to each message; slow-disk: of each sync, or 0
+  Millis delay{0};                  // slow-links: of each message; slow-disk: of each sync, or 0; the longest stall
+  MomentShare moments;              // stall-threads: those at which a thread is held
   int kilobits_per_second = 0;      // narrow-links: the bandwidth of each link
   Millis clock_skew{0};             // skew-clock, strobe-clock: how far the wall clock is ahead
   Millis strobe_period{0};          // strobe-clock: the time between two jumps
@@ -160,6 +171,7 @@ struct Action {
     kLinks,      // milliseconds, and links
     kBandwidth,  // kbit/s, and links
     kMessages,   // a type of messages, and links
+    kStalls,     // milliseconds, a share of moments, and nodes
     kCustom,     // the name of a fault, and nodes
     kMembers,    // nodes that come or go
   };

@@ -33,6 +33,7 @@ Nemesis custom();
 Nemesis messages();
 Nemesis terminate();
 Nemesis long_outage();
+Nemesis stall_threads();
 }  // namespace faults
 
 const std::vector<Nemesis>& all_nemeses() {
@@ -66,6 +67,7 @@ const std::vector<Nemesis>& all_nemeses() {
       faults::messages(),
       faults::terminate(),
       faults::long_outage(),
+      faults::stall_threads(),
   };
   return all;
 }

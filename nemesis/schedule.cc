@@ -165,6 +165,24 @@ Parsed parse_slow_disk(FaultEvent event, const Words& operands) {
   return event;
 }
 
+// stall-threads MILLISECONDS PART/PARTS node …
+Parsed parse_stalls(FaultEvent event, const Words& operands) {
+  const Words share = operands.size() > 2 ? split(operands[1], '/') : Words();
+  const auto of = share.size() == 2 ? parse_int(share[1], 1, MomentShare::kMaxParts) : std::nullopt;
+  const auto part = of ? parse_int(share[0], 0, *of - 1) : std::nullopt;
+  const auto longest = part ? parse_int(operands[0], 1, static_cast<int>(kMaxStall.count())) : std::nullopt;
+  if (!of || !part || !longest) {
+    return expected("stall-threads",
+                    fmt::format("MILLISECONDS, 1 to {}, one of at most {} parts of the moments, counted from 0, and "
+                                "the names of nodes, as in: stall-threads 20 0/8 n1",
+                                kMaxStall.count(), MomentShare::kMaxParts));
+  }
+  event.delay = Millis(*longest);
+  event.moments = {*part, *of};
+  event.nodes.assign(operands.begin() + 2, operands.end());
+  return event;
+}
+
 constexpr int kLargestSkewMs = 86'400'000;
 
 // skew-clock MILLISECONDS node …; drift-clock MILLIONTHS node …
@@ -290,6 +308,8 @@ Parsed parse_event(Words words) {
       return parse_links(std::move(event), operands);
     case Operands::kMessages:
       return parse_messages(std::move(event), words[1], operands);
+    case Operands::kStalls:
+      return parse_stalls(std::move(event), operands);
     case Operands::kCustom:
       if (operands.size() < 2)
         return expected(words[1], "the name of a fault from the target file, and the names of nodes");
@@ -365,6 +385,9 @@ std::string to_line(const FaultEvent& event) {
       break;
     case Operands::kMessages:
       line += ' ' + event.message_type;
+      break;
+    case Operands::kStalls:
+      line += fmt::format(" {} {}/{}", event.delay.count(), event.moments.part, event.moments.of);
       break;
     case Operands::kCustom:
       line += ' ' + event.custom;

@@ -43,6 +43,7 @@ constexpr FaultMeasure kFaultMeasures[] = {
     {kInterceptedMessages, "messages lost or held back", {"lose-messages", "hold-messages"}},
     {kThrottledPackets, "packets throttled", {"narrow-links"}},
     {kDisturbedWrites, "writes to disk disturbed", {"slow-disk", "hang-disk", "fail-disk", "fill-disk", "tear-disk"}},
+    {kThreadStalls, "stalls of threads", {"stall-threads"}},
     {kFailedTries, "tries to use Redis failed", {"stall-storage", "lru-storage", "lazy-storage", "tight-storage"}},
     {kEvictions, "tables evicted", {"evict-storage"}},
     {kChangedMembers, "members changed"},

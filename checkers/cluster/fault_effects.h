@@ -38,6 +38,7 @@ inline constexpr std::string_view kInterceptedMessages = "intercepted_messages";
 inline constexpr std::string_view kDelayedMessages = "delayed_messages";
 inline constexpr std::string_view kThrottledPackets = "throttled_packets";
 inline constexpr std::string_view kDisturbedWrites = "disturbed_writes";
+inline constexpr std::string_view kThreadStalls = "thread_stalls";
 inline constexpr std::string_view kFailedTries = "failed_tries";
 // The name of the measurement that counts evictions. No event ends an eviction fault, so the harness writes the count
 // in an extra event when it heals the cluster (kMeasurementRecord in common/looks.h).

@@ -31,6 +31,7 @@ bool undoes(const Event& record, const Event& fault, const Value& node) {
   if (std::ranges::count(kByName, std::pair<std::string_view, std::string_view>(fault.f, record.f)) > 0) return true;
   const bool fits = std::ranges::count(kOfNodes, effects) > 0 ||
                     (effects.first == kDiskBad && record.f == "good-disk") ||
+                    (fault.f == "stall-threads" && record.f == "resume-threads") ||
                     (fault.f == "begin" && record.f == "end" && fault.value["fault"] == record.value["fault"]);
   return fits && std::ranges::count(record.value["nodes"].list(), node) > 0;
 }

@@ -24,28 +24,31 @@ using NodeFaults = std::vector<const Event*>;  // the faults of one node, in ord
 struct Hindrance {
   bool paused = false, disk_bad = false, down = false;
   bool disk_fails = false;  // it is not only slow
+  bool has_stalls = false;  // the thread that syncs may be the one that is held
 
+  bool delays() const { return paused || disk_bad || has_stalls; }
   void follow(const Event& fault) {
     const Effect effect = effect_of(fault);
     paused = effect == Effect::kPaused || (paused && effect != Effect::kResumed && effect != Effect::kDown);
     disk_bad = effect == Effect::kDiskBad || (disk_bad && effect != Effect::kDiskGood);
     disk_fails = disk_bad && (disk_fails || fault.f == "fail-disk" || fault.f == "fill-disk");
+    has_stalls = fault.f == "stall-threads" || (has_stalls && fault.f != "resume-threads" && effect != Effect::kDown);
     down = effect == Effect::kDown || (down && effect != Effect::kUp);
   }
   friend bool operator==(const Hindrance&, const Hindrance&) = default;
 };
 
 // Returns the time by which a node has surely finished a task that starts at `from` and needs the duration `takes`.
-// Time during which the node is paused or has a disk fault does not count.
+// Time during which the node is paused, or has a disk fault or stalled threads, does not count.
 Nanos surely_done(const NodeFaults& faults, Nanos from, Nanos takes) {
   Hindrance now;
   Nanos done = from + takes;
   for (const Event* fault : faults) {
-    if (now.paused || now.disk_bad) done = std::max(done, fault->time + takes);
+    if (now.delays()) done = std::max(done, fault->time + takes);
     if (fault->time > done) return done;
     now.follow(*fault);
   }
-  return now.paused || now.disk_bad ? Nanos::max() : done;
+  return now.delays() ? Nanos::max() : done;
 }
 
 // The time of the oldest write that a power cut at `cut` may undo. A node must run for `may_lose` to sync its writes. A

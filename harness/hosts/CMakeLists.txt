@@ -28,6 +28,7 @@ add_library(harness_hosts STATIC
   local/namespace_host.cc
   local/star.cc
   missed_faults.cc
+  thread_stalls.cc
   names.cc
   nftables.cc
   real_hosts.cc

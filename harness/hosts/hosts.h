@@ -12,6 +12,7 @@
 
 #include "harness/hosts/injector/file_effect.h"
 #include "harness/hosts/machine.h"
+#include "harness/hosts/thread_stalls.h"
 #include "nemesis/fault_target.h"
 
 namespace harness {
@@ -72,6 +73,8 @@ class Hosts : public nemesis::FaultTarget {
   virtual void track_unsynced(const std::string& /*node*/) {}
   // What faults have done to files since the last call, as far as these hosts can see that.
   virtual std::vector<FileEffect> take_file_effects() { return {}; }
+  // The stalls of the nodes for which the action `resume-threads` has just ended them; of many, only the first.
+  virtual std::vector<ThreadStall> take_stalls() { return {}; }
   // Only hosts that can do the action `terminate` need this.
   virtual bool is_running(const std::string& /*process*/) const { return false; }
   // The processes that have ended since the last call. Simulated hosts report ends by a callback instead.

@@ -124,11 +124,14 @@ class Bands {
     if (effect == Effect::kNone) return unknown(event, done);
     const auto* const meaning = std::ranges::find(kMeanings, effect, &Meaning::effect);
     if (meaning == std::end(kMeanings)) return;
-    const std::string kind(checkers::to_string(meaning->begins));
+    const bool is_of_threads = event.f == "stall-threads" || event.f == "resume-threads";  // links have their own end
+    const std::string kind(is_of_threads ? "stalled" : checkers::to_string(meaning->begins));
     std::vector<std::string> targets = targets_of(history_, event.value);
     if (targets.empty()) targets = meaning->ends ? with_nobody(nodes_) : std::vector<std::string>{""};
     if (meaning->ends) return end(kind, targets, event, done);
-    const std::string text(event.f == "cut-power" ? "down, power cut" : meaning->text);
+    const std::string text(event.f == "cut-power" ? "down, power cut"
+                           : is_of_threads        ? "threads stalled"
+                                                  : meaning->text);
     for (const std::string& node : targets) begin(kind, node, event, text);
     // A join or a leave is shown as lasting until its command has finished.
     if (done && (effect == Effect::kJoins || effect == Effect::kLeaves)) {
@@ -247,6 +250,18 @@ std::vector<std::string> effects_in_words(const FaultBand& band) {
                                               all.empty() ? last : checkers::join(all) + " and " + last)));
   }
   return clauses;
+}
+
+std::vector<std::pair<checkers::Nanos, ThreadStall>> last_stalls(const FaultBand& band, checkers::Nanos end) {
+  constexpr ptrdiff_t kMaxShown = 4;
+  std::vector<std::pair<checkers::Nanos, ThreadStall>> stalls;
+  if (band.kind != "stalled" || band.to == nullptr) return stalls;
+  for (ThreadStall& each : stalls_in(*band.to)) {
+    const checkers::Nanos time = band.to->time - each.age;
+    if (each.node == band.node && time <= end) stalls.emplace_back(time, std::move(each));
+  }
+  if (std::ssize(stalls) > kMaxShown) stalls.erase(stalls.begin(), stalls.end() - kMaxShown);
+  return stalls;
 }
 
 std::vector<std::string> nodes_of(const checkers::History& history) {

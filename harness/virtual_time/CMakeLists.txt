@@ -25,6 +25,7 @@ endfunction()
 
 add_library(harness_vtime STATIC argument_table.cc call_table.cc calls.cc descriptor_calls.cc environment.cc filter.cc
   id_calls.cc injection.cc launch.cc process_calls.cc release.cc scheduler.cc spin.cc supervisor.cc thread_state.cc time_calls.cc
-  timers.cc symbols.cc tracee.cc transfers.cc watchdog.cc)
-add_vdso_image(harness_vtime vdso clock_page.h)
+  timers.cc symbols.cc tracee.cc transfers.cc watchdog.cc callers.cc stalls.cc unwinding.cc)
+add_vdso_image(harness_vtime vdso clock_page.h ../base/random.h)
+add_vdso_image(harness_vtime stalling_vdso vdso.cc clock_page.h ../base/random.h)
 target_link_libraries(harness_vtime PUBLIC harness_base)

@@ -3,6 +3,8 @@
 
 #include <cstdint>
 
+#include "harness/base/random.h"
+
 namespace harness::vtime {
 
 struct ClockPage {
@@ -14,7 +16,23 @@ struct ClockPage {
 
   int64_t monotonic;    // the monotonic clock in nanoseconds when the thread was resumed
   int64_t wall_offset;  // the wall clock minus the monotonic clock
-  uint64_t readings;    // clock readings since the thread was resumed; the only field that the process writes
+  uint64_t readings;    // clock readings since the thread was resumed; the process writes it
+
+  // The moments for a stall (stalls.h) that need no system call. The process counts them, and reports one that is
+  // chosen by calling sched_yield(kStallRequest + moment, its random number, the address of the innermost frame).
+  enum Moment : uint8_t { kAfterUnlock, kAfterClockRead, kMoments };
+  static constexpr uint64_t kStallRequest = 0x57a1'1ed7'42ea'd500;
+  uint64_t stall_key;                  // the seed of those random numbers
+  uint32_t stall_part, stall_parts;    // a sim::Share; there are no parts unless threads are being stalled
+  uint64_t moments_counted[kMoments];  // since the key has changed
+
+  // Counts a moment. Returns its random number if it is chosen, and else 0.
+  uint64_t count(Moment moment) volatile {
+    if (stall_parts == 0) return 0;
+    moments_counted[moment] = moments_counted[moment] + 1;
+    const uint64_t drawn = sim::draw(stall_key, {moment, moments_counted[moment]});
+    return sim::Share{stall_part, stall_parts}.has(drawn) ? drawn : 0;
+  }
 };
 
 // True for CLOCK_REALTIME, CLOCK_REALTIME_COARSE, CLOCK_REALTIME_ALARM and CLOCK_TAI. All other clocks show the

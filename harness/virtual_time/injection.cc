@@ -11,17 +11,21 @@
 #include <cerrno>
 #include <csignal>
 #include <cstddef>
+#include <span>
 
 namespace harness::vtime {
 namespace {
 
 constexpr size_t kPageSize = 4096;
-constexpr size_t kClockPageOffset = 2 * kPageSize;  // as in vdso.lds
+constexpr size_t kClockPageOffset = 2 * kPageSize;  // as in vdso.lds and stalling_vdso.cc
 constexpr size_t kFileSize = kClockPageOffset + kPageSize;
 constexpr unsigned char kVdsoImage[] = {
 #include <vdso_image.inc>
 };
-static_assert(sizeof kVdsoImage <= kClockPageOffset);
+constexpr unsigned char kStallingVdsoImage[] = {
+#include <stalling_vdso_image.inc>
+};
+static_assert(sizeof kVdsoImage <= kClockPageOffset && sizeof kStallingVdsoImage <= kClockPageOffset);
 
 std::unexpected<std::string> injection_error(const char* call, long result) {
   errno = static_cast<int>(-result);
@@ -30,8 +34,9 @@ std::unexpected<std::string> injection_error(const char* call, long result) {
 
 // Writes the replacement vDSO into the file, and maps the ClockPage that follows it in the file. The file is sealed, so
 // that the supervised process cannot invalidate the mapping by truncating the file.
-std::expected<std::shared_ptr<volatile ClockPage>, std::string> fill_image_file(const Fd& file) {
-  if (::ftruncate(file.get(), kFileSize) != 0 || ::pwrite(file.get(), kVdsoImage, sizeof kVdsoImage, 0) < 0 ||
+std::expected<std::shared_ptr<volatile ClockPage>, std::string> fill_image_file(const Fd& file,
+                                                                                std::span<const unsigned char> image) {
+  if (::ftruncate(file.get(), kFileSize) != 0 || ::pwrite(file.get(), image.data(), image.size(), 0) < 0 ||
       ::fcntl(file.get(), F_ADD_SEALS, F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_SEAL) != 0) {
     return errno_error("writing the vDSO");
   }
@@ -149,7 +154,8 @@ std::expected<Address, std::string> Injection::map_file(const Fd& file, size_t s
 
 // The tracee itself creates the file that holds the replacement vDSO. It cannot inherit that file, because a sandboxed
 // program inherits no descriptors from the harness.
-std::expected<std::shared_ptr<volatile ClockPage>, std::string> Injection::replace_vdso(const Fd& pidfd) {
+std::expected<std::shared_ptr<volatile ClockPage>, std::string> Injection::replace_vdso(const Fd& pidfd,
+                                                                                        bool with_stalls) {
   const Address entry = auxiliary_value(AT_SYSINFO_EHDR);
   if (entry == 0) return std::unexpected(std::string("the kernel gives programs no vDSO"));
   constexpr char kName[] = "vdso";
@@ -160,7 +166,7 @@ std::expected<std::shared_ptr<volatile ClockPage>, std::string> Injection::repla
   const auto descriptor = static_cast<uint64_t>(made);
   const Fd file = borrow_descriptor(pidfd, static_cast<int>(made));
   if (!file) return errno_error("pidfd_getfd");
-  auto page = fill_image_file(file);
+  auto page = with_stalls ? fill_image_file(file, kStallingVdsoImage) : fill_image_file(file, kVdsoImage);
   if (!page) return page;
 
   const long mapped = call(SYS_mmap, {0, kFileSize, PROT_READ | PROT_EXEC, MAP_SHARED, descriptor, 0});

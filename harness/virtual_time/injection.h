@@ -37,8 +37,8 @@ class Injection {
   // Maps a file of this process into the tracee, as private, readable and executable memory. Returns the address.
   std::expected<Address, std::string> map_file(const Fd& file, size_t size);
   // Replaces the vDSO by the one in vdso.cc. Returns the harness's mapping of the shared clock page. The process, and
-  // any children that it forks later, read the time from that page.
-  std::expected<std::shared_ptr<volatile ClockPage>, std::string> replace_vdso(const Fd& pidfd);
+  // any children that it forks later, read the time from that page. `with_stalls` chooses stalling_vdso.cc instead.
+  std::expected<std::shared_ptr<volatile ClockPage>, std::string> replace_vdso(const Fd& pidfd, bool with_stalls);
 
  private:
   bool run_to_call_boundary();

@@ -237,6 +237,14 @@ void Scheduler::end_stretched_sleeps() {
   }
 }
 
+void Scheduler::end_stalls() {
+  wake_if([](const Thread& thread) { return thread.wait.what == Wait::For::kStall; });
+}
+
+bool Scheduler::has_stalled_thread() const {
+  return std::ranges::any_of(threads_, [](const Thread& each) { return each.wait.what == Wait::For::kStall; });
+}
+
 void Scheduler::report_time_left(const Thread& thread) const {
   const Wait& wait = thread.wait;
   if (wait.time_left == 0 || wait.until == kNever) return;

@@ -39,6 +39,7 @@ struct Wait {
   enum class For {
     kTurn,         // the thread's system call has been answered, and the thread only waits to be scheduled
     kTime,         // the thread sleeps until a time
+    kStall,        // the thread is held until a time; a signal ends that, and leaves its system call as it is
     kFutex,        //
     kDescriptors,  // the thread waits until a descriptor is ready; then its intercepted system call goes to the kernel
     kSignal,       //
@@ -85,13 +86,15 @@ struct Thread {
   // The value of Scheduler::changes_ when the thread's descriptors were last polled. If it is still the same, they need
   // not be polled again.
   uint64_t ready_at_change = 0;
-  int vain_calls = 0;        // consecutive system calls that did nothing: empty polls, yields, zero-length sleeps
-  unsigned ready_calls = 0;  // how many system calls found a descriptor ready
-  Nanos spin_pause{0};       // how long it was last preempted in a spin; 0 if it has made a system call since
-  bool has_spun = false;     // when it was last probed
-  bool exits = false;        // the thread has called exit(2), which ends only this thread
-  bool forks = false;        // the thread is about to return from a call that made a process
-  int processor = -1;        // the processor to which the thread is bound
+  int vain_calls = 0;         // consecutive system calls that did nothing: empty polls, yields, zero-length sleeps
+  unsigned ready_calls = 0;   // how many system calls found a descriptor ready
+  Nanos spin_pause{0};        // how long it was last preempted in a spin; 0 if it has made a system call since
+  bool has_spun = false;      // when it was last probed
+  bool exits = false;         // the thread has called exit(2), which ends only this thread
+  bool forks = false;         // the thread is about to return from a call that made a process
+  long unfinished_call = -1;  // during stalls: the intercepted call that returns when the thread is resumed
+  bool was_stalled_before_call = false;  // it repeats that call next
+  int processor = -1;                    // the processor to which the thread is bound
 };
 
 class Scheduler {
@@ -144,6 +147,8 @@ class Scheduler {
   void wake_joiners();
   void continue_after_stop();
   void end_stretched_sleeps();
+  void end_stalls();
+  bool has_stalled_thread() const;
   void note_signal() { signals_may_be_pending_ = signal_is_new_ = true; }
   void note_changed_descriptors() { ++changes_; }
   // The running thread has found no descriptor of `wait` ready, and parks next.

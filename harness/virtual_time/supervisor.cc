@@ -21,6 +21,7 @@
 #include "harness/virtual_time/injection.h"
 #include "harness/virtual_time/launch.h"
 #include "harness/virtual_time/spin.h"
+#include "harness/virtual_time/stalls.h"
 #include "harness/virtual_time/symbols.h"
 #include "harness/virtual_time/thread_state.h"
 #include "harness/virtual_time/transfers.h"
@@ -89,16 +90,20 @@ bool is_writing_call(long call) {
 }
 
 // Threads are numbered within their process, since their ids differ between runs.
-std::string describe(const Thread& thread, const Scheduler& scheduler) {
+std::string name_of(const Thread& thread, const Scheduler& scheduler) {
   int number = 0;
   for (const Thread& each : scheduler.threads()) {
     number += each.process == thread.process;
     if (&each == &thread) break;
   }
   const std::string own = name_of_thread(thread.tracee.id()), program = name_of_thread(thread.process->id);
-  const long call = sleeping_call_of(thread.tracee.id()).value_or(thread.tracee.call());
   return on_one_line("thread " + std::to_string(number) + (own == program ? "" : " (\"" + own + "\")") + " of " +
-                     program + (call < 0 ? "" : ", last call " + name_of_call(call)));
+                     program);
+}
+
+std::string describe(const Thread& thread, const Scheduler& scheduler) {
+  const long call = sleeping_call_of(thread.tracee.id()).value_or(thread.tracee.call());
+  return name_of(thread, scheduler) + (call < 0 ? "" : ", last call " + name_of_call(call));
 }
 
 class PtraceSupervisor final : public Supervisor {
@@ -107,6 +112,8 @@ class PtraceSupervisor final : public Supervisor {
   // nanosecond, and programs that seed a random generator with the time would all draw the same numbers.
   PtraceSupervisor(pid_t first, pid_t subreaper, uint64_t seed, Extension* extension)
       : scheduler_(seed, subreaper),
+        stalls_(scheduler_, sim::draw(seed, {4}), extension,
+                [this](const Thread& each) { return name_of(each, scheduler_); }),
         first_(first),
         extension_(extension),
         clock_error_(static_cast<int64_t>(sim::draw(seed, {1}) % 100'000)),
@@ -130,6 +137,7 @@ class PtraceSupervisor final : public Supervisor {
 
   bool has_ticker() const { return static_cast<bool>(ticker_); }
   void continue_after_stop() override { scheduler_.continue_after_stop(); }
+  void set_stalls(std::optional<StallRule> rule) override { stalls_.set(rule); }
   void signal_all(int signal, const std::function<bool(pid_t)>& deliver_otherwise) override {
     siginfo_t info{};  // kill(2) would show our id, which differs between runs
     info.si_signo = signal;
@@ -167,6 +175,11 @@ class PtraceSupervisor final : public Supervisor {
     watchdog_.pay_for_time(clocks.monotonic - std::exchange(last_run_, clocks.monotonic));
     const Nanos until = run_threads(now);
     if (++runs_ % kRunsPerCheck == 0 && refusal_.empty()) check_processor_time();
+    // It may be waiting for that thread, so this is no endless loop of its own.
+    if (is_busy_ && scheduler_.has_stalled_thread()) {
+      refusal_ += ", while one of its threads is stalled";
+      is_busy_ = false;
+    }
     return {until == kNever || !refusal_.empty() ? std::nullopt : std::optional(until - uptime), refusal_,
             scheduler_.now - uptime, is_busy_};
   }
@@ -260,7 +273,8 @@ class PtraceSupervisor final : public Supervisor {
       page->wall_offset = scheduler_.wall_offset.count();
       page->readings = 0;
     }
-    thread.tracee.resume(std::exchange(signal_to_deliver_, 0));
+    is_write_interrupted_ = false;
+    stalls_.resume(thread, std::exchange(signal_to_deliver_, 0));
     std::optional<int> status = thread.tracee.own_status();
     bool spins = false;
     Nanos waited = thread.has_spun ? kSpinProbeInterval : 0s;
@@ -301,9 +315,14 @@ class PtraceSupervisor final : public Supervisor {
       refusal_ = watchdog_.check_sleep(*call);
     } else {
       if (std::exchange(tick_, kTickForFullPipes) != kTickForFullPipes) ticker_.start(tick_);
-      if (!exchange()) ::ptrace(PTRACE_INTERRUPT, thread.tracee.id(), 0L, 0L);
+      if (!exchange()) interrupt_write(thread);
     }
     return !call;
+  }
+
+  void interrupt_write(const Thread& thread) {
+    is_write_interrupted_ = true;
+    ::ptrace(PTRACE_INTERRUPT, thread.tracee.id(), 0L, 0L);
   }
 
   bool exchange() {
@@ -329,6 +348,7 @@ class PtraceSupervisor final : public Supervisor {
       case PTRACE_EVENT_STOP:
         return on_interrupt(thread);
       default:
+        if (WSTOPSIG(status) == (SIGTRAP | 0x80)) return on_call_boundary(thread);
         if (WSTOPSIG(status) == SIGSEGV && answer_rdtsc(thread.tracee)) return Outcome::kAnswered;
         if (is_held_at_end(thread, 0, WSTOPSIG(status))) return refuse("is held");
         signal_to_deliver_ = WSTOPSIG(status);
@@ -347,8 +367,16 @@ class PtraceSupervisor final : public Supervisor {
       if (extension_ != nullptr) extension_->note_denial(denied->what);
       return call.answer(-denied->error);
     }
-    const std::optional<Outcome> outcome = extension_ == nullptr ? std::nullopt : extension_->handle(call);
-    return outcome ? *outcome : handle_call(call);
+    return stalls_.around(call, [this, &call] {
+      const std::optional<Outcome> outcome = extension_ == nullptr ? std::nullopt : extension_->handle(call);
+      return outcome ? *outcome : handle_call(call);
+    });
+  }
+
+  Outcome on_call_boundary(Thread& thread) {
+    if (!is_write_interrupted_) return stalls_.on_call_boundary(thread);
+    interrupt_write(thread);  // this stop has taken the place of the one for on_interrupt()
+    return Outcome::kPassed;
   }
 
   Outcome on_interrupt(Thread& thread) {
@@ -379,7 +407,7 @@ class PtraceSupervisor final : public Supervisor {
       return timer.process == thread.process->id && timer.kind == Timer::Kind::kPosix;
     });
     Injection injection(thread.tracee);
-    auto page = injection.replace_vdso(thread.process->pidfd);
+    auto page = injection.replace_vdso(thread.process->pidfd, extension_ != nullptr && extension_->may_be_stalled());
     if (!page) return thread.tracee.is_stopped() ? refuse("cannot be supervised: " + page.error()) : Outcome::kPassed;
     thread.process->clock = std::move(*page);
     injection.call(SYS_prctl, {PR_SET_TSC, PR_TSC_SIGSEGV});
@@ -447,6 +475,7 @@ class PtraceSupervisor final : public Supervisor {
   }
 
   Scheduler scheduler_;
+  Stalls stalls_;
   const std::thread::id tracer_ = std::this_thread::get_id();
   const pid_t first_;
   Extension* const extension_;
@@ -465,6 +494,7 @@ class PtraceSupervisor final : public Supervisor {
   uint64_t stops_without_rest_ = 0;
   std::string refusal_;
   bool is_busy_ = false;
+  bool is_write_interrupted_ = false;  // since the running thread was resumed
 };
 
 // Tests whether this machine allows supervising, by running /bin/true. Returns the error, or "" on success.

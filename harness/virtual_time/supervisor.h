@@ -6,10 +6,12 @@
 //   calls.h       emulates sleeps, timers, futexes, random numbers and process ids
 //   call_table.h  passes, denies or refuses every other call, and says why; argument_table.h does that for flags
 //   scheduler.h   runs one thread at a time, until it waits; advances time when all threads wait
+//   stalls.h      holds single threads at random moments, if a fault asks for that
 //   watchdog.h    detects a thread that never waits
 //   release.h     hands the program over to a debugger
 //
-// File I/O is real. Threads are switched only at system calls, so data races between two calls never show.
+// File I/O is real. Threads are switched only when they wait or are stalled, so a race shows only if its window has one
+// of the moments of stalls.h.
 #pragma once
 
 #include <chrono>
@@ -22,6 +24,7 @@
 #include <vector>
 
 #include "harness/base/call_filter.h"
+#include "harness/base/random.h"
 #include "harness/base/subprocess.h"
 #include "harness/virtual_time/release.h"
 
@@ -38,6 +41,22 @@ struct Clocks {
   std::chrono::nanoseconds origin = std::chrono::hours(1);
 };
 
+// At which of their moments (stalls.h) threads are held, and for how long.
+struct StallRule {
+  sim::Share moments;
+  std::chrono::nanoseconds longest;
+};
+
+struct Stall {
+  struct Description {
+    std::string thread;    // as in `thread 2 ("raft") of etcd`
+    std::string moment;    // as in "before write"
+    std::string function;  // empty if it is not known
+  };
+  std::chrono::nanoseconds at, length;    // on the program's clock
+  std::function<Description()> describe;  // it is slow, and valid only during Extension::note_stall()
+};
+
 struct Call;  // calls.h
 enum class Outcome;
 
@@ -52,7 +71,9 @@ class Extension {
   virtual void note_denial(const std::string& what) = 0;
   virtual void note_exec(pid_t process, const std::string& path) = 0;
   virtual void note_crash(const std::string& function) = 0;  // a signal from the processor is about to end a process
-  virtual std::chrono::seconds max_busy_time() const = 0;    // see watchdog.h
+  virtual bool may_be_stalled() const = 0;  // if so, the preloaded library also stands in for pthread_mutex_unlock()
+  virtual void note_stall(const Stall& stall) = 0;
+  virtual std::chrono::seconds max_busy_time() const = 0;                    // see watchdog.h
   virtual std::chrono::milliseconds send_timeout(const Fd& descriptor) = 0;  // 0 if it has none
 
   // If it is inspected, holds_at_end() is called before a process of `program` exits with `code`, or dies of `signal`.
@@ -89,6 +110,9 @@ class Supervisor {
 
   // Call it when a pause is over. As after SIGSTOP and SIGCONT, threads that wait in epoll_wait(2) get EINTR.
   virtual void continue_after_stop() = 0;
+
+  // Needs Extension::may_be_stalled(). Without a rule, the threads that are stalled run on at once.
+  virtual void set_stalls(std::optional<StallRule> rule) = 0;
 
   // Sends a signal to each process, unless `deliver_otherwise` returns true for its id.
   virtual void signal_all(int signal, const std::function<bool(pid_t)>& deliver_otherwise) = 0;

@@ -31,6 +31,8 @@ std::map<pid_t, int>& unclaimed_statuses() {
 
 void Tracee::resume(int signal) const { ::ptrace(PTRACE_CONT, id_, 0L, long{signal}); }
 
+void Tracee::resume_to_call_boundary(int signal) const { ::ptrace(PTRACE_SYSCALL, id_, 0L, long{signal}); }
+
 std::optional<int> Tracee::next_status(pid_t process) {
   if (const auto known = unclaimed_statuses().extract(id_)) return known.mapped();
   while (true) {

@@ -22,6 +22,7 @@ class Tracee {
 
   // ---- Running
   void resume(int signal = 0) const;
+  void resume_to_call_boundary(int signal) const;  // it also stops at the next entry or exit of a system call
   // Waits for the thread's next stop or its end, and returns the status of waitpid(2). Returns nothing if a signal
   // interrupted the wait. `process` is needed because a thread that calls exec takes the id of its process.
   std::optional<int> next_status(pid_t process);

@@ -20,12 +20,27 @@ long system_call(long number, void* first = nullptr, long second = 0) {
   return number;
 }
 
-int64_t read_clock(int clock) {
+// Lets the supervisor stall the thread if this moment is chosen. It must be inlined into the function that the program
+// has called, whose frame it names.
+[[gnu::always_inline]] inline void offer_stall(volatile ClockPage& page, ClockPage::Moment moment) {
+  const uint64_t drawn = page.count(moment);
+  if (drawn == 0) return;
+  long number = SYS_sched_yield;
+  uint64_t request = ClockPage::kStallRequest + moment;
+  asm volatile("syscall"
+               : "+a"(number), "+D"(request)
+               : "S"(drawn), "d"(__builtin_frame_address(0))
+               : "rcx", "r11", "memory");
+}
+
+[[gnu::always_inline]] inline int64_t read_clock(int clock) {
   if (clock_page.readings >= ClockPage::kReadingsPerYield) system_call(SYS_sched_yield);
   const uint64_t readings = clock_page.readings + 1;
   clock_page.readings = readings;
   const int64_t offset = harness::vtime::is_wall_clock(clock) ? clock_page.wall_offset : 0;
-  return clock_page.monotonic + static_cast<int64_t>(readings) * ClockPage::kReadingTime + offset;
+  const int64_t now = clock_page.monotonic + static_cast<int64_t>(readings) * ClockPage::kReadingTime + offset;
+  offer_stall(clock_page, ClockPage::kAfterClockRead);
+  return now;
 }
 
 }  // namespace

@@ -53,7 +53,8 @@ enum Trait : unsigned {
   kAtAll = 1U << 28,
   kAtAny = 1U << 29,  // nodes other than the victim may have faults too, or there may be no victim
   // Of the store again:
-  kRoles = 1U << 31,  // it is an application, whose nodes run different programs
+  kThreads = 1U << 30,  // its threads may be stalled
+  kRoles = 1U << 31,    // it is an application, whose nodes run different programs
 };
 
 struct Row {
@@ -64,7 +65,7 @@ struct Row {
   void (*write)(Episode&);
   unsigned is = 0;
 };
-extern const std::span<const Row> kFaults, kVictims, kPreparations, kSecondFaults, kSequels, kLoads;
+extern const std::span<const Row> kFaults, kExtraFaults, kVictims, kPreparations, kSecondFaults, kSequels, kLoads;
 
 // One object writes all episodes of a seed.
 class Episode {

@@ -5,6 +5,7 @@
 
 #include "nemesis/episodes/deck.h"
 #include "nemesis/episodes/episode.h"
+#include "nemesis/stalls.h"
 
 namespace nemesis {
 namespace {
@@ -39,6 +40,7 @@ unsigned traits_of(const EpisodeSettings& store) {
         {kAtMinority, aims_at("minority")},
         {kAtAll, has_roles ? store.run.aim == "all" : aims_at("all")},
         {kAtAny, store.run.aim.empty()},
+        {kThreads, store.stalls_threads()},
         {kIsolates, store.has_isolation}})
     traits |= holds ? trait : 0U;
   return traits;
@@ -48,10 +50,15 @@ Rows rows_that_fit(std::span<const Row> table, unsigned traits, const EpisodeSet
   Rows rows;
   for (const Row& row : table) {
     const auto is_its_victim = [&](const Row& victim) { return (victim.needs & ~(traits | row.is)) == 0; };
-    const bool lacks_victim = table.data() == kFaults.data() && std::ranges::none_of(kVictims, is_its_victim);
+    const bool is_fault = table.data() == kFaults.data() || table.data() == kExtraFaults.data();
+    const bool lacks_victim = is_fault && std::ranges::none_of(kVictims, is_its_victim);
     if ((row.needs & ~traits) == 0 && store.allows(row.nemesis) && !lacks_victim) rows.push_back(&row);
   }
   return rows;
+}
+
+bool has_row_in(std::span<const Row> faults, const EpisodeSettings& store) {
+  return !rows_that_fit(faults, traits_of(store), store).empty();
 }
 
 // The rows of one episode.
@@ -61,11 +68,12 @@ struct Hand {
 };
 
 // Each fault has decks of its own for the other rows, so that it soon meets all of them.
-Hand deal_hand(const Episode& e, uint64_t turn) {
+Hand deal_hand(const Episode& e, uint64_t turn, std::span<const Row> faults = kFaults) {
   const EpisodeSettings& store = e.store;
   unsigned traits = traits_of(store) | (e.follows_at_once ? kFollows : 0U);
   // A line of an earlier episode may still wait for its message, and would then resume a node in a long outage.
   if (!e.plot.episodes.empty()) traits &= ~(kFirstSites | kAges);
+  if (!has_row_in(faults, store)) faults = kExtraFaults;
   std::string deck;
   const auto next = [&](std::span<const Row> table) {
     const Rows rows = rows_that_fit(table, traits, store);
@@ -76,7 +84,7 @@ Hand deal_hand(const Episode& e, uint64_t turn) {
     traits |= rows[card.choice]->is;
     return rows[card.choice];
   };
-  return {next(kFaults), next(kVictims), next(kPreparations), next(kSecondFaults), next(kSequels), next(kLoads), turn};
+  return {next(faults), next(kVictims), next(kPreparations), next(kSecondFaults), next(kSequels), next(kLoads), turn};
 }
 
 void write_episode(const Hand& hand, Episode& e) {
@@ -108,6 +116,13 @@ void write_episode(const Hand& hand, Episode& e) {
   hand.load->write(e);
 }
 
+// The other episodes of the seed, and those of other seeds, do not depend on whether a store has extra ones.
+void write_extra_episode(Episode& e) {
+  const Card card = deal("extra episode", {2, 1}, e.store.run.seed);
+  if (card.choice == 1 && has_row_in(kExtraFaults, e.store) && has_row_in(kFaults, e.store))
+    write_episode(deal_hand(e, card.turn, kExtraFaults), e);
+}
+
 void squeeze(Plot& plot, Millis length) {
   const auto scale = [&](Millis& time) { time = time * (length.count() - 1) / plot.length.count(); };
   for (FaultEvent& fault : plot.faults) scale(fault.at);
@@ -122,6 +137,7 @@ void squeeze(Plot& plot, Millis length) {
 // Keeps the episodes that end in time, and lets clients work until then. If none does, the first is made to.
 Plot fill_time_limit(const EpisodeSettings& store, Episode& e, uint64_t turn) {
   const Millis limit = *store.time_limit;
+  write_extra_episode(e);
   while (e.plot.length < limit) write_episode(deal_hand(e, turn++), e);
   Plot plot = std::move(e.plot);
   if (plot.episodes.size() == 1) squeeze(plot, limit);
@@ -142,6 +158,8 @@ bool EpisodeSettings::allows(std::string_view nemesis) const {
   return nemesis.empty() || std::ranges::count(run.nemeses, nemesis) > 0;
 }
 
+bool EpisodeSettings::stalls_threads() const { return has_threads && (allows(kStallThreads) || allows("none")); }
+
 Plot draw_episodes(const EpisodeSettings& store) {
   Episode e(store);
   const uint64_t first = store.first_turn.value_or(store.run.seed * static_cast<uint64_t>(store.episodes));
@@ -156,13 +174,16 @@ Plot draw_episodes(const EpisodeSettings& store) {
       if (e.random.chance(50)) break;
     }
   }
+  write_extra_episode(e);
   if (e.follows_at_once) e.work(e.tenths(12, 20), 0.3);
   return std::move(e.plot);
 }
 
 PossibleRows possible_rows(const EpisodeSettings& store) {
   PossibleRows possible;
-  for (const Row* fault : rows_that_fit(kFaults, traits_of(store), store)) {
+  Rows faults = rows_that_fit(kFaults, traits_of(store), store);
+  faults.append_range(rows_that_fit(kExtraFaults, traits_of(store), store));
+  for (const Row* fault : faults) {
     std::set<const Row*> others;
     for (const Row* victim : rows_that_fit(kVictims, traits_of(store) | fault->is | kFollows, store)) {
       others.insert(victim);
@@ -180,6 +201,7 @@ PossibleRows possible_rows(const EpisodeSettings& store) {
     possible.faults.insert(std::move(names));
   }
   if (possible.nemeses.contains("partition")) possible.nemeses.emplace("reset-connections");
+  if (store.stalls_threads()) possible.nemeses.emplace(kStallThreads);
   return possible;
 }
 

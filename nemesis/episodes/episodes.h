@@ -36,10 +36,13 @@ struct EpisodeSettings {
   // If it does not: one node may lose its data all the same. Others need a time without faults to get theirs back.
   bool may_kill_one = false;
   bool has_isolation = false;
+  bool has_threads = false;  // several threads or processes of a node work side by side
   std::vector<CrashSite> crash_sites = {};
   std::vector<TakeoverStep> takeover = {};
 
   bool allows(std::string_view nemesis) const;
+  // Threads take turns without any fault, so "none" allows brief stalls too.
+  bool stalls_threads() const;
 };
 
 // Clients send operations at this rate, all together, from one time to the other.

@@ -4,6 +4,7 @@
 
 #include "nemesis/episodes/deck.h"
 #include "nemesis/episodes/episode.h"
+#include "nemesis/stalls.h"
 
 namespace nemesis {
 namespace rows {
@@ -298,6 +299,17 @@ void wrong_clock(Episode& e) {
   e.begin(wrong);
 }
 
+// A race needs operations that overlap, so the brief stalls get a dense load. Long ones let timeouts expire.
+void stall_threads(Episode& e) {
+  e.plot.nemeses.emplace(kStallThreads);
+  e.begin(stalls_of(e.target(), kBriefStall, e.random));
+  e.work(Millis(2 * e.store.operations), 1);
+  e.work(Millis(5 * e.store.operations), 0.5);
+  if (!e.store.allows(kStallThreads)) return;
+  e.end({Id::kResumeThreads});
+  e.begin(stalls_of(e.target(), e.random.chance(50) ? e.store.election : e.store.election / 5, e.random));
+}
+
 void restart_a_voter(Episode& e) {
   std::vector<TakeoverStep> answers = e.store.takeover;
   std::erase_if(answers, [](const TakeoverStep& step) { return step.is_sent; });
@@ -503,6 +515,10 @@ constexpr Row kFaults[] = {
   {"no fault",                     1, "none",       kAtAny,               nothing},
   {"no fault, and many commits",  20, "none",       kIsolates | kAtAny,   many_commits},
 };
+// One seed in three has an episode with one of these, besides its others.
+constexpr Row kExtraFaults[] = {
+  {"threads stalled",              1, "",           kThreads,             stall_threads,       kUsual | kLasts | kLocal},
+};
 constexpr Row kVictims[] = {
   {"one node",                     3, "",           kAtOne,               one_node,            kKnown | kSome | kNamed},
   {"the leader",                   6, "",           kHasVictim | kElects | kAtLeader, the_leader, kKnown | kSome},
@@ -556,7 +572,8 @@ constexpr Row kLoads[] = {
 
 }  // namespace rows
 
-const std::span<const Row> kFaults = rows::kFaults, kVictims = rows::kVictims, kPreparations = rows::kPreparations,
-                           kSecondFaults = rows::kSecondFaults, kSequels = rows::kSequels, kLoads = rows::kLoads;
+const std::span<const Row> kFaults = rows::kFaults, kExtraFaults = rows::kExtraFaults, kVictims = rows::kVictims,
+                           kPreparations = rows::kPreparations, kSecondFaults = rows::kSecondFaults,
+                           kSequels = rows::kSequels, kLoads = rows::kLoads;
 
 }  // namespace nemesis

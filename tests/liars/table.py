@@ -206,6 +206,7 @@ NEMESES = {
     "membership": ",members",
     "long-outage": NO_ROW,  # see tests/system/removals_test.py
     "terminate": NO_ROW,  # see tests/harness/search/fuzz/nightly_test.py
+    "stall-threads": NO_ROW,  # see tests/harness/search/fuzz/threads_test.py
     "messages": "^maelstrom",
     **dict.fromkeys(("change-at-ack", "kill-ackers", "kill-storage", "bad-storage", "upgrade"), NO_ROW),
 }

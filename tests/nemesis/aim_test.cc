@@ -113,5 +113,12 @@ TEST(NarrowLinks, AreWrittenAndReadBack) {
   EXPECT_FALSE(parse_schedule("@1s narrow-links 0 n1>n2"));
 }
 
+TEST(Schedule, StallsHaveALengthAndOnePartOfTheMoments) {
+  const std::string line = "@1.000s stall-threads 20 3/8 n1 leader";
+  EXPECT_EQ(to_line(parse_schedule(line).value().faults.front()), line);
+  for (const char* operands : {"20 3/8", "20 8/8 n1", "20 0/0 n1", "0 3/8 n1", "20 3 n1", "20 0/65537 n1"})
+    EXPECT_FALSE(parse_schedule(std::string("@1s stall-threads ") + operands)) << operands;
+}
+
 }  // namespace
 }  // namespace nemesis

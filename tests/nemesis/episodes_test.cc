@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 
 #include "nemesis/conditions.h"
@@ -252,6 +253,42 @@ TEST(Episodes, MoveAMajoritySoThatItSharesOneNodeWithTheLast) {
     }
   }
   EXPECT_GT(moves, 100);
+}
+
+EpisodeSettings threaded_store(Names nemeses) {
+  EpisodeSettings store = any_store();
+  store.run.nemeses = std::move(nemeses);
+  store.has_threads = true;
+  return store;
+}
+
+TEST(Episodes, StallThreadsInOneSeedOfThreeAndLeaveItsOtherEpisodesAsTheyAre) {
+  const EpisodeSettings without = any_store();
+  EpisodeSettings with = threaded_store(without.run.nemeses);
+  with.run.nemeses.emplace_back("stall-threads");
+  int stalling = 0;
+  for (const auto& [plain, plot] : std::views::zip(plots_of(without, 300, 0), plots_of(with, 300, 0))) {
+    SCOPED_TRACE(lines_of(plot));
+    ASSERT_TRUE(lines_of(plot).starts_with(lines_of(plain)));
+    ASSERT_EQ(parse_schedule(lines_of(plot)).value().faults, plot.faults);
+    ASSERT_EQ(broken_conditions(with.run, plot.faults), std::set<std::string>());
+    const auto lines = [&plot](Id action) { return std::ranges::count(plot.faults, action, &FaultEvent::action); };
+    ASSERT_EQ(lines(Id::kStallThreads), lines(Id::kResumeThreads));
+    ASSERT_EQ(lines(Id::kStallThreads) > 0, plot.nemeses.contains("stall-threads"));
+    stalling += lines(Id::kStallThreads) > 0 ? 1 : 0;
+  }
+  EXPECT_EQ(stalling, 100);
+}
+
+TEST(Episodes, StallThreadsForAnElectionOnlyIfThatFaultIsAllowed) {
+  for (const auto& [nemesis, expected] :
+       {std::pair("stall-threads", 1'000ms), {"none", 20ms}, {"partition", 0ms}}) {
+    Millis longest{0};
+    for (const Plot& plot : plots_of(threaded_store({nemesis}), 30)) {
+      for (const FaultEvent& fault : plot.faults) longest = std::max(longest, fault.delay);
+    }
+    EXPECT_EQ(longest, expected) << nemesis;
+  }
 }
 
 TEST(Episodes, FillATimeLimitExactly) {

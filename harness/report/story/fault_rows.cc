@@ -116,6 +116,12 @@ void add_effects(Draft& draft, const FaultBand& band, Moment::Weight weight) {
     draft.add(weight, band.from->time, Moment::Kind::kFault, "", std::move(text)).event = band.from->index;
 }
 
+// Of many stalls, any may be the one that mattered, so only a few get rows. Shrinking leaves few.
+void add_stall_rows(Draft& draft, const FaultBand& band, checkers::Nanos end, Moment::Weight weight) {
+  for (const auto& [time, stall] : last_stalls(band, end))
+    draft.add(weight, time, Moment::Kind::kFault, "", in_words(stall)).event = band.from->index;
+}
+
 // What nodes logged when they started after a fault of the story, and what else was unusual since.
 void add_log_lines(Draft& draft, checkers::Nanos end, Moment::Weight weight) {
   const std::vector<FaultBand>& bands = draft.story.bands;
@@ -186,6 +192,7 @@ void add_faults(Draft& draft) {
       if (band.from != draft.faults[i]) continue;
       draft.story.bands.push_back(band);
       add_effects(draft, band, std::max(weight, Moment::Weight::kCause));
+      add_stall_rows(draft, band, end, std::max(weight, Moment::Weight::kCause));
       if (band.kind == "fault" && band.to != nullptr && band.to->f == band.from->f) continue;  // it took only a moment
       add(band.to, std::max(weight, Moment::Weight::kCause));
     }

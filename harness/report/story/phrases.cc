@@ -133,6 +133,8 @@ constexpr FaultPhrases<std::string_view> kByName[] = {
     {"tight-storage", "the Redis of {who} becomes short of memory", "the Redis of {who} became short of memory"},
     {"evict-storage", "the Redis that stores the data of {who} evicts some of it",
      "the Redis that stores the data of {who} evicted some of it"},
+    {"stall-threads", "threads of {who} begin to be stalled", "threads of {who} began to be stalled"},
+    {"resume-threads", "the threads of {who} are no longer stalled"},
     {"pass-messages", "all messages are delivered again"},
     {"lose-messages", "the network loses {messages}", "the network began to lose messages"},
     {"hold-messages", "the network holds back {messages}", "the network began to hold back messages"},

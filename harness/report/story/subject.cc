@@ -76,6 +76,19 @@ std::string last_effects(const Background& background, const checkers::NodeExit*
   return text.empty() ? "" : "The last faults that reached its files:" + text;
 }
 
+// The last stalls of a node's threads before its crash, or "".
+std::string stalls_before(const Background& background, const checkers::NodeExit* crash) {
+  std::string text;
+  for (const FaultBand& band : background.bands) {
+    if (crash == nullptr || band.node != crash->node) continue;
+    const auto stalls = last_stalls(band, crash->time);
+    if (!stalls.empty()) text = "The last recorded stalls of its threads:";
+    for (const auto& [time, stall] : stalls)
+      text += fmt::format("\n  at {}, {}", checkers::seconds(time), in_words(stall));
+  }
+  return text;
+}
+
 }  // namespace
 
 std::vector<Subject> subjects_of(const Background& background, const Value& results, const std::string& checker) {
@@ -108,9 +121,10 @@ Story story_without_operations(const Background& background, const checkers::Jud
   Story story;
   story.title = "this violation";
   story.sentence = witness.explanation;
-  story.circumstances = {
-      witness.family() == Family::kNodeFailure ? "" : node_failure_in(judgement), last_effects(background, crash),
-      "This violation involves no client operation, so it has no timeline.", first_faults(background, crash)};
+  story.circumstances = {witness.family() == Family::kNodeFailure ? "" : node_failure_in(judgement),
+                         last_effects(background, crash), stalls_before(background, crash),
+                         "This violation involves no client operation, so it has no timeline.",
+                         first_faults(background, crash)};
   std::erase(story.circumstances, "");
   return story;
 }

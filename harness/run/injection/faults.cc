@@ -57,6 +57,10 @@ Value history_value(const FaultEvent& fault) {
     value.set("type", fault.message_type);
     value.set("links", to_list(fault.cuts));
     value.set("once", fault.once);
+  } else if (action.operands == Operands::kStalls) {
+    value.set("milliseconds", static_cast<int64_t>(fault.delay.count()));
+    value.set("part", fault.moments.part);
+    value.set("parts", fault.moments.of);
   } else if (action.operands == Operands::kCustom) {
     value.set("fault", fault.custom);
   } else if (action.operands == Operands::kSkew) {
@@ -163,6 +167,7 @@ void Faults::apply(const FaultEvent& fault, const Value& more) {
         [fault, applied, all](Hosts& hosts) {
           *applied = hosts.apply(fault);
           add_file_effects(*all, hosts.take_file_effects());
+          add_stalls(*all, hosts.take_stalls());
         },
         [this, fault, applied, all] {
           --open_;

@@ -144,7 +144,7 @@ Pace calibrate(RunSettings settings, const System& system) {
   const auto played = play(settings, system, {.only = "stats", .on_call = note, .on_progress = measure});
   if (!played) return {};
 
-  Pace pace{.wrappers = played->wrappers};
+  Pace pace{.wrappers = played->wrappers, .has_threads = played->has_threads};
   fit_load(work, *played, settings, settles, pace);
   for (const auto& [site, count] : count_calls(calls, *played)) {
     auto [point, maintenance, stage] = site;

@@ -139,6 +139,7 @@ std::expected<Played, RunError> play(const RunSettings& settings, const System& 
   if (said != nullptr) played.said = *said;
   played.events = testbed.work().events;
   played.wrappers = testbed.work().wrappers;
+  played.has_threads = testbed.work().has_threads;
   played.budget_used = testbed.work().budget_used;
   return played;
 }

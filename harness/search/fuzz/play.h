@@ -50,6 +50,7 @@ struct Played {
   double budget_used = 0;                    // the highest fraction of any work limit that the run used (sim/budget.h)
   std::vector<maelstrom::Said> said;  // the output of the nodes, if they are external programs (maelstrom/cluster.h)
   std::map<std::string, std::string> wrappers;  // as in Testbed::Work
+  bool has_threads = false;                     // as in Testbed::Work
   std::vector<ProtectedPath> protected_paths;
   std::filesystem::path saved_files;  // FileGuard::saved_in(), if there are protected paths
 };

@@ -55,6 +55,7 @@ std::optional<Need> need_of(const nemesis::FaultEvent& line) {
   if (nemesis::is_at_start(line.action)) return Need{Kind::kOther, "crash during the first start"};
   if (nemesis::changes_members(line.action)) return Need{Kind::kOther, "change of members"};
   if (line.action == LineAction::kResetConnections || line.action == LineAction::kHangDisk) return Need{Kind::kAway};
+  if (line.action == LineAction::kStallThreads) return Need{Kind::kOther, "stalled threads"};
   if (line.action == LineAction::kTearDisk) return Need{Kind::kTorn};
   if (line.action == LineAction::kFailDisk || line.action == LineAction::kFillDisk) return Need{Kind::kDiskError};
   switch (nemesis::info(line.action).effect) {

@@ -12,6 +12,7 @@
 #include "harness/session/trial_tour.h"
 #include "harness/settings/survivable.h"
 #include "nemesis/episodes/deck.h"
+#include "nemesis/stalls.h"
 #include "nemesis/track.h"
 
 namespace harness {
@@ -63,11 +64,13 @@ std::vector<std::string> usual_nemeses(RunSettings& s, const System& system) {
 nemesis::EpisodeSettings episodes_of_servers(RunSettings& s, const SwarmFrame& frame, const System& system) {
   s.custom.clear();
   std::vector<std::string> usual = frame.nemeses.empty() ? usual_nemeses(s, system) : std::vector<std::string>();
+  if (frame.pace.has_threads) usual.emplace_back(nemesis::kStallThreads);
   s.custom = maintenance_of(frame, s);
   nemesis::EpisodeSettings store = episode_settings(s, frame, system, std::move(usual));
   if (s.custom.empty()) std::erase(store.run.nemeses, "custom");
   store.election = std::max(store.election, s.cluster.faults.elects_within);
   store.has_isolation = has_transactions(s);
+  store.has_threads = frame.pace.has_threads || store.allows(nemesis::kStallThreads);
   return store;
 }
 
@@ -174,6 +177,7 @@ class ServerStrategy : public SearchStrategy {
     for (const std::string& name : store.run.nemeses) {
       if (name != "none" && name != "custom") all.push_back(goal_of(nemesis::find_nemesis(name)->actions.front()));
     }
+    if (store.stalls_threads()) all.push_back(goal_of(FaultAction::kStallThreads));
     for (const nemesis::CrashSite& site : frame.pace.crash_sites) all.push_back(goal_of(site));
     for (const std::string& name : comma_list(s.custom)) all.push_back(goal_of_custom(name));
     return all;
@@ -198,6 +202,9 @@ class ServerStrategy : public SearchStrategy {
     if (s.nodes > 1 && s.cluster.roles.empty() && frame.pace.tours.empty())
       all.push_back(fmt::format("what only a tour shows of followers ({})",
                                 has_tours(frame) ? "none is possible here" : "--tour"));
+    const bool has_brief_stalls = allows(frame, "none") && flag_against_episodes(frame).empty();
+    if (frame.pace.has_threads && !allows(frame, nemesis::kStallThreads) && !has_brief_stalls)
+      all.emplace_back("races between threads (stall-threads in --nemesis)");
     if (!frame.nemeses.empty()) return all;
     if (!traits.survives_wrong_clocks && std::ranges::count(frame.beside_all, "clock") == 0)
       all.emplace_back("wrong clocks (survives_wrong_clocks = true in the target file, or --nemesis all,clock)");

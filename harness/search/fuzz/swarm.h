@@ -29,10 +29,11 @@ struct Pace {
   Millis recovery{0};                                // at that node, after it is resumed
   std::vector<std::string> message_types = {};       // what its nodes have sent each other
   std::vector<nemesis::TakeoverStep> takeover = {};  // the first steps by which another node took its place
-  std::vector<nemesis::CrashSite> crash_sites = {};  // of a database (calibration.h), as are the next three
+  std::vector<nemesis::CrashSite> crash_sites = {};  // of a database (calibration.h), as are the next four
   int operations = 50;                               // that an episode can afford
   int clients = 0;                                   // that a seed can afford
   std::map<std::string, std::string> wrappers = {};  // as in Testbed::Work
+  bool has_threads = false;                          // as in Testbed::Work
   // Of a replicated database. By workload: the nodes that a new cluster can do without, one at a time.
   std::map<std::string, std::vector<std::string>> tours = {};
   std::shared_ptr<const Pace> alone = nullptr;  // its pace with one node, if it keeps its promises so

@@ -59,6 +59,7 @@ Shrunk shrink(const RunSettings& failing, const StillFails& still_fails, const S
       if (crash_points_of(trial.settings()) < points) removal.take_lines_away();  // some only led to such a point
       simplify_at_once(trial);
       shorten_tour(trial);
+      narrow_stalls(trial);
       continue;
     }
     size_t before = 0;

@@ -132,6 +132,46 @@ void simplify_fault(Trial& trial, size_t i, FaultEvent fault) {
   }
 }
 
+// Keeps either half of the line's moments, again and again. Returns false if the failure needs stalls of both.
+bool halve_moments(Trial& trial, size_t i) {
+  const auto keep = [&](int part, int of) {
+    FaultEvent fewer = std::get<FaultEvent>(trial.lines()[i]);
+    fewer.moments = {part, of};
+    return replace(trial, i, fewer);
+  };
+  while (true) {
+    const auto [part, of] = std::get<FaultEvent>(trial.lines()[i]).moments;
+    if (2 * of > nemesis::MomentShare::kMaxParts) return true;
+    if (!keep(part, 2 * of) && !keep(part + of, 2 * of)) return false;
+  }
+}
+
+// Moves a line as far towards `limit` as the failure allows, by bisection. Returns its new time.
+Millis move_towards(Trial& trial, FaultEvent line, Millis limit) {
+  while (std::chrono::abs(limit - line.at) > Millis(2) && !trial.over()) {
+    Lines lines = trial.lines();
+    FaultEvent moved = line;
+    moved.at = (line.at + limit) / 2;
+    *std::ranges::find_if(lines, [&line](const Line& each) {
+      return std::holds_alternative<FaultEvent>(each) && std::get<FaultEvent>(each) == line;
+    }) = moved;
+    std::ranges::stable_sort(lines, {}, at);
+    (trial.attempt(std::move(lines)) ? line.at : limit) = moved.at;
+  }
+  return line.at;
+}
+
+// Lets the stalls of this line begin later and end earlier.
+void shorten_stalls(Trial& trial, const FaultEvent& stalls) {
+  const std::vector<FaultEvent> faults = trial.settings().schedule->faults;
+  const auto end = std::find_if(std::ranges::find(faults, stalls), faults.end(), [&stalls](const FaultEvent& each) {
+    return each.action == Action::kResumeThreads &&
+           std::ranges::find_first_of(each.nodes, stalls.nodes) != each.nodes.end();
+  });
+  const Millis begin = move_towards(trial, stalls, end == faults.end() ? trial.settings().time_limit : end->at);
+  if (end != faults.end()) move_towards(trial, *end, begin);
+}
+
 void simplify_operation(Trial& trial, size_t i, OperationEvent operation) {
   const checkers::Value value = operation.operation.value;
   const auto with = [&](checkers::Value simpler) {
@@ -223,6 +263,16 @@ void simplify_lines(Trial& trial) {
     }
   }
   if (!trial.options().runs_are_slow) round_times(trial);
+}
+
+void narrow_stalls(Trial& trial) {
+  std::vector<FaultEvent> still_dense;
+  for (size_t i = 0; i < trial.lines().size(); ++i) {
+    const auto* fault = std::get_if<FaultEvent>(&trial.lines()[i]);
+    if (fault != nullptr && fault->action == Action::kStallThreads && !halve_moments(trial, i))
+      still_dense.push_back(std::get<FaultEvent>(trial.lines()[i]));
+  }
+  for (const FaultEvent& stalls : still_dense) shorten_stalls(trial, stalls);
 }
 
 void simplify_at_once(Trial& trial) {

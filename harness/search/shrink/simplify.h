@@ -13,5 +13,7 @@ void simplify_settings(Trial& trial);
 void simplify_lines(Trial& trial);
 // In place of simplify_settings() if runs are slow: tries its likeliest steps together.
 void simplify_at_once(Trial& trial);
+// Leaves few stalls of threads. Call it last: while there are many, a race survives the removal of other lines.
+void narrow_stalls(Trial& trial);
 
 }  // namespace harness::shrinking

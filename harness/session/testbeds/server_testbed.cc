@@ -57,7 +57,9 @@ class ServerTestbed : public Testbed {
   }
   void observe(const NodeObserver& observer) override { hosts_.observe(observer); }
   void inspect(servers::Inspector& inspector) override { hosts_.inspect(inspector); }
-  Work work() const override { return {.events = world_.work, .wrappers = world_.wrappers}; }
+  Work work() const override {
+    return {.events = world_.work, .wrappers = world_.wrappers, .has_threads = world_.has_threads};
+  }
   const FileGuard& guard() const override { return hosts_.guard(); }
   std::vector<ProtectedPath> protected_paths() const override { return hosts_.protected_paths(); }
   std::vector<Listening> listening(const std::string& node) const override {

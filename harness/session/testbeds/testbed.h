@@ -68,7 +68,8 @@ class Testbed {
     uint64_t messages = 0;   // how many messages programs sent through the harness
     double budget_used = 0;  // the highest fraction of any limit of the work budget
     std::map<std::string, std::string> wrappers =
-        {};  // scripts that only started a program of the same name, with that
+        {};                    // scripts that only started a program of the same name, with that
+    bool has_threads = false;  // under load, several threads or processes of one node made system calls
   };
   virtual Work work() const { return {}; }
   // Reports each write of a built-in node to its simulated disk.

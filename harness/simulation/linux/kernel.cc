@@ -172,8 +172,18 @@ void Kernel::note_exec(pid_t process, const std::string& path) {
   if (first != path && !std::filesystem::equivalent(first, path, error) && !error) world.wrappers[first] = path;
 }
 
+// Go's monitor thread needs two naps to hand the work of a stalled thread to another one.
+void Kernel::note_stall(const vtime::Stall& stall) {
+  exact_naps_until = stall.at + std::chrono::microseconds(100);
+  on_stall(stall);
+}
+
 Handled Kernel::handle(const Call& call) {
   ++calls;
+  if (watcher != nullptr && !recovery_time && !disk->is_in_first_start()) {
+    world.has_threads = world.has_threads || (last_caller != 0 && last_caller != call.tracee.id());
+    last_caller = call.tracee.id();
+  }
   has_accepted = has_accepted || call.tracee.call() == SYS_accept || call.tracee.call() == SYS_accept4;
   ++world.work;
   const bool is_watched = !is_at_crash_point && watcher != nullptr && *watcher;

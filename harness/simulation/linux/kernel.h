@@ -55,6 +55,8 @@ struct Kernel : vtime::Extension {
   void note_denial(const std::string& what) override { withhold(what); }
   void note_exec(pid_t process, const std::string& path) override;
   void note_crash(const std::string& function) override { crashed_in = function; }
+  bool may_be_stalled() const override { return on_stall != nullptr; }
+  void note_stall(const vtime::Stall& stall) override;
   std::chrono::seconds max_busy_time() const override { return recovery_time.value_or(std::chrono::seconds(20)); }
   // Returns false unless the process takes this signal from a signalfd.
   bool write_to_signalfd(pid_t process, int signal, pid_t sender);
@@ -78,7 +80,8 @@ struct Kernel : vtime::Extension {
   // Notes that a node tried to remove the folder above its {data}, or something on another node's disk.
   std::function<void(const std::string&)> note_removal = [](const std::string&) {};
   std::function<void(const seccomp_notif&)> note_move = [](const seccomp_notif&) {};  // before a rename or a link
-  const Hosts::CallWatcher* watcher = nullptr;  // only a node has one, and it may be empty
+  std::function<void(const vtime::Stall&)> on_stall;  // only a node has one, if its run stalls threads
+  const Hosts::CallWatcher* watcher = nullptr;        // only a node has one, and it may be empty
   bool is_at_crash_point = false;
   std::string held_call;      // at a crash point before a call: that call, as in "rename new"
   bool has_accepted = false;  // it has asked for a connection, so its start is over
@@ -94,6 +97,7 @@ struct Kernel : vtime::Extension {
   const std::shared_ptr<SocketUser> user = std::make_shared<SocketUser>();
 
   uint64_t calls = 0;
+  pid_t last_caller = 0;                                          // since its first start has ended
   std::map<std::pair<pid_t, std::string>, std::string> executed;  // by process and file name: the first such path
   bool listens_on_unix = false, connects_to_unix = false, uses_tcp = false, uses_udp = false;
   std::map<pid_t, Duration> waiting_until;  // by thread that will repeat its call; on the program's clock

@@ -69,6 +69,11 @@ bool Program::set_paused(bool paused) {
   return std::exchange(paused_, paused) != paused && !has_ended();
 }
 
+void Program::set_stalls(std::optional<vtime::StallRule> rule) {
+  started_->supervisor->set_stalls(rule);
+  wake();
+}
+
 void Program::terminate() {
   terminated_ = true;
   set_paused(false);

@@ -28,7 +28,8 @@ class Program : public Io::Program {
   void wake() override { wake_by(kernel_.world.time()); }
   std::vector<std::string> describe_threads() { return started_->supervisor->describe_threads(); }
   bool set_paused(bool paused);  // returns whether that was a change
-  void terminate();              // sends SIGTERM; an exit then counts as `killed`
+  void set_stalls(std::optional<vtime::StallRule> rule);
+  void terminate();  // sends SIGTERM; an exit then counts as `killed`
   void inspect(Inspection inspection) { kernel_.inspection = std::move(inspection); }
   // Tells the inspector, if there is one, and hands the program over to it if it asks for that. Returns whether it did.
   bool stops_at(NodeMoment::Kind kind);

@@ -67,6 +67,8 @@ std::unique_ptr<servers::Program> ServerHosts::make_program(const std::string& n
       examine_move(call, host.directory.parent_path(), setup_.logs / (host.name + kRefusedMoves));
     };
     if (name == hosts_[*kernel.host].name) kernel.watcher = &call_watcher_;
+    if (kernel.watcher != nullptr && stalls_threads_)
+      kernel.on_stall = std::bind_front(&ServerHosts::note_stall, this, name);
     if (processes_.at(name).program) kernel.recovery_time = setup_.recovery_time;
   }
   const uint64_t identity = world_.draw({hash_of("uptime"), machine.ip});
@@ -264,6 +266,24 @@ void ServerHosts::before_faults() {
   });
 }
 
+void ServerHosts::note_stall(const std::string& node, const vtime::Stall& stall) {
+  constexpr uint64_t kMaxDescribed = 100;  // a description takes much longer than a stall
+  Process& process = processes_.at(node);
+  if (++process.stalls > kMaxDescribed) return;
+  auto [thread, moment, function] = stall.describe();
+  const ThreadStall described{node, std::move(thread), std::move(moment), std::move(function), stall.length};
+  add_to_timeline("FAULT", in_words(described));
+  process.first_stalls.emplace_back(world_.time(), described);
+}
+
+uint64_t ServerHosts::end_stalls(const std::string& node) {
+  Process& process = processes_.at(node);
+  if (process.runs()) process.program->set_stalls(std::nullopt);
+  for (auto& [time, stall] : std::exchange(process.first_stalls, {}))
+    ended_stalls_.emplace_back(std::move(stall)).age = world_.time() - time;
+  return std::exchange(process.stalls, 0);
+}
+
 void ServerHosts::watch_calls(const CallWatcher& watcher) {
   call_watcher_ = watcher;
   if (!observer_.on_call) return;
@@ -341,6 +361,14 @@ Hosts::Status ServerHosts::apply_to_node(const nemesis::FaultEvent& event, const
       return {};
     case Action::kResume:
       if (process.runs()) process.program->set_paused(false);
+      return {};
+    case Action::kStallThreads: {
+      const sim::Share moments{static_cast<uint32_t>(event.moments.part), static_cast<uint32_t>(event.moments.of)};
+      if (process.runs()) process.program->set_stalls(vtime::StallRule{moments, event.delay});
+      return {};
+    }
+    case Action::kResumeThreads:
+      count(checkers::kThreadStalls, end_stalls(node));
       return {};
     case Action::kKill:
       count(checkers::kKilledProcesses, kill(node));

@@ -16,6 +16,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/base/assertion_files.h"
@@ -46,6 +47,10 @@ class ServerHosts : public Hosts, public Io {
   }
   const std::vector<Host>& hosts() const override { return hosts_; }
   std::string why_not(nemesis::FaultEvent::Action action) const override { return kServerHosts.why_not(action); }
+  Status prepare(nemesis::FaultEvent::Action action) override {
+    stalls_threads_ = stalls_threads_ || action == Action::kStallThreads;
+    return Hosts::prepare(action);
+  }
   nemesis::Applied apply(const nemesis::FaultEvent& event) override;
   Status start(const std::string& name, const std::vector<std::string>& argv) override;
   void prepare_upgrade(const std::string& host, const std::vector<std::string>& argv) override {
@@ -55,6 +60,7 @@ class ServerHosts : public Hosts, public Io {
   void track_unsynced(const std::string& node) override { processes_.at(node).machine->disk->begin_to_log(); }
   bool is_running(const std::string& process) const override { return processes_.at(process).runs(); }
   std::vector<FileEffect> take_file_effects() override;
+  std::vector<ThreadStall> take_stalls() override { return std::exchange(ended_stalls_, {}); }
   void watch_calls(const CallWatcher& watcher) override;
   void observe(NodeObserver observer);
   void inspect(Inspector& inspector);  // before any node starts; it must outlive this object
@@ -104,6 +110,8 @@ class ServerHosts : public Hosts, public Io {
     std::unique_ptr<Watch> readable;
     std::string unfinished_line;
     std::unique_ptr<servers::Program> program;
+    uint64_t stalls = 0;                                        // since the last `resume-threads`
+    std::vector<std::pair<Instant, ThreadStall>> first_stalls;  // of those, each with its time
 
     bool runs() const { return program && !program->has_ended(); }
   };
@@ -115,6 +123,8 @@ class ServerHosts : public Hosts, public Io {
   void copy_to_logs(const std::string& name);
   bool note_withheld(const std::string& name, const std::string& what);
   void note_removal(const std::string& path);
+  void note_stall(const std::string& node, const vtime::Stall& stall);
+  uint64_t end_stalls(const std::string& node);  // returns how many there were
   void add_to_timeline(const std::string& who, const std::string& line);
   Status restart(const std::string& name);
   void report_end(const std::string& name);
@@ -138,6 +148,8 @@ class ServerHosts : public Hosts, public Io {
   std::vector<Denial> denials_;
   std::set<std::string> refused_removals_;
   std::optional<Instant> main_began_;
+  bool stalls_threads_ = false;  // at some time in this run
+  std::vector<ThreadStall> ended_stalls_;
   NodeObserver observer_;
   CallWatcher call_watcher_;  // also calls the observer
   Inspector* inspector_ = nullptr;

@@ -37,6 +37,7 @@ class World : public sim::SimLoop {
 
   uint64_t work = 0;  // the programs' calls, as a measure of processor time that is the same in every repetition
   std::map<std::string, std::string> wrappers;  // the program that each has executed
+  bool has_threads = false;                     // as in Testbed::Work
 
   // Ends the run without a verdict, because something cannot be simulated. No program runs any more.
   void refuse(std::string why);

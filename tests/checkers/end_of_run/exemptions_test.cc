@@ -313,6 +313,18 @@ TEST(LostData, ANodeMustRunForTheDeclaredTimeToSync) {
   EXPECT_WITNESS(outcome(true, milliseconds(1'500), milliseconds(1'500)), "unchecked write");
 }
 
+TEST(LostData, TheTimeOfStalledThreadsDoesNotCountTowardsASync) {
+  const auto outcome = [](seconds after) {
+    Scenario s = store_that_may_lose("cart");
+    inject(put_in(s, "a"), "stall-threads", "slow", {"n1"});
+    inject(s.wait(seconds(10)), "resume-threads", "fast", {"n1"});
+    inject(s.wait(after), "cut-power", "down", {"n1"});
+    return ending_with(put_in(s, "b"), {"b"});
+  };
+  EXPECT_WITNESS(outcome(seconds(1)), "unchecked write");
+  EXPECT_EQ(outcome(seconds(3)), "lost addition");
+}
+
 Scenario cluster_that_may_lose(const std::string& workload) {
   return store_of(workload, 2, {.survives_lost_disks = 0, .survives_power_loss = false, .may_lose = kMayLose});
 }
