@@ -252,15 +252,13 @@ std::vector<std::string> effects_in_words(const FaultBand& band) {
   return clauses;
 }
 
-std::vector<std::pair<checkers::Nanos, ThreadStall>> last_stalls(const FaultBand& band, checkers::Nanos end) {
-  constexpr ptrdiff_t kMaxShown = 4;
+std::vector<std::pair<checkers::Nanos, ThreadStall>> stalls_during(const FaultBand& band, checkers::Nanos end) {
   std::vector<std::pair<checkers::Nanos, ThreadStall>> stalls;
   if (band.kind != "stalled" || band.to == nullptr) return stalls;
   for (ThreadStall& each : stalls_in(*band.to)) {
     const checkers::Nanos time = band.to->time - each.age;
     if (each.node == band.node && time <= end) stalls.emplace_back(time, std::move(each));
   }
-  if (std::ssize(stalls) > kMaxShown) stalls.erase(stalls.begin(), stalls.end() - kMaxShown);
   return stalls;
 }
 

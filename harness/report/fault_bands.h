@@ -28,8 +28,9 @@ struct FaultBand {
 // A clause for each kind of them: "the power cut undid the rename of new to log on n1".
 std::vector<std::string> effects_in_words(const FaultBand& band);
 
-// The last few stalls of the band's node that began by `end`, each with its time.
-std::vector<std::pair<checkers::Nanos, ThreadStall>> last_stalls(const FaultBand& band, checkers::Nanos end);
+inline constexpr size_t kMaxShownStalls = 4;
+// The recorded stalls of the band's node that began by `end`, each with its time.
+std::vector<std::pair<checkers::Nanos, ThreadStall>> stalls_during(const FaultBand& band, checkers::Nanos end);
 
 // Returns the nodes listed in the history's test record, followed by any other nodes that its faults mention.
 std::vector<std::string> nodes_of(const checkers::History& history);

@@ -1,6 +1,7 @@
 #include "harness/virtual_time/callers.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cstdio>
 #include <fstream>
 #include <string_view>
@@ -36,6 +37,26 @@ bool is_standard_library(std::string_view path) {
   return std::ranges::any_of(kNames, [path](std::string_view name) { return path.starts_with(name); });
 }
 
+// Joins the identifiers in a symbol of Rust, each of which follows its length. Other names stay as they are.
+std::string without_rust_mangling(const std::string& symbol) {
+  if (!symbol.starts_with("_R")) return symbol;
+  std::string name;
+  for (std::string_view rest = symbol; !rest.empty();) {
+    size_t length = 0;
+    const auto [after, error] = std::from_chars(rest.begin(), rest.end(), length);
+    if (error == std::errc()) {
+      rest = {after, rest.end()};
+      if (rest.starts_with('_')) rest.remove_prefix(1);
+      if (length > 0) name.append(name.empty() ? "" : "::").append(rest.substr(0, length));
+    } else {
+      const bool begins_number = rest.front() == 's' || rest.front() == 'B';  // of a hash or a reference, up to a _
+      length = begins_number && rest.contains('_') ? rest.find('_') + 1 : 1;
+    }
+    rest.remove_prefix(std::min(length, rest.size()));
+  }
+  return name;
+}
+
 bool is_standard_function(std::string_view function) {
   constexpr std::string_view kPrefixes[] = {
       "std::",    "<std::", "<&std::", "core::", "<core::", "__gthread", "runtime", "internal/",
@@ -56,7 +77,7 @@ std::string Callers::own_function(const Tracee& tracee, Frame frame) {
     if (file == files.end()) break;
     if (!is_standard_library(file->path)) {
       const auto [known, is_new] = functions_.try_emplace({file->path, code - file->begin});
-      if (is_new) known->second = code_at(tracee.id(), code).function;
+      if (is_new) known->second = without_rust_mangling(code_at(tracee.id(), code).function);
       if (!is_standard_function(known->second)) return known->second;
       if (innermost.empty()) innermost = known->second;
     }

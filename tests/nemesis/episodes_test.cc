@@ -281,8 +281,7 @@ TEST(Episodes, StallThreadsInOneSeedOfThreeAndLeaveItsOtherEpisodesAsTheyAre) {
 }
 
 TEST(Episodes, StallThreadsForAnElectionOnlyIfThatFaultIsAllowed) {
-  for (const auto& [nemesis, expected] :
-       {std::pair("stall-threads", 1'000ms), {"none", 20ms}, {"partition", 0ms}}) {
+  for (const auto& [nemesis, expected] : {std::pair("stall-threads", 1'000ms), {"none", 20ms}, {"partition", 0ms}}) {
     Millis longest{0};
     for (const Plot& plot : plots_of(threaded_store({nemesis}), 30)) {
       for (const FaultEvent& fault : plot.faults) longest = std::max(longest, fault.delay);

@@ -116,10 +116,24 @@ void add_effects(Draft& draft, const FaultBand& band, Moment::Weight weight) {
     draft.add(weight, band.from->time, Moment::Kind::kFault, "", std::move(text)).event = band.from->index;
 }
 
-// Of many stalls, any may be the one that mattered, so only a few get rows. Shrinking leaves few.
+// Shrinking leaves few stalls. Of many, only the longest that overlap the operation in question get rows.
 void add_stall_rows(Draft& draft, const FaultBand& band, checkers::Nanos end, Moment::Weight weight) {
-  for (const auto& [time, stall] : last_stalls(band, end))
-    draft.add(weight, time, Moment::Kind::kFault, "", in_words(stall)).event = band.from->index;
+  auto stalls = stalls_during(band, end);
+  if (stalls.size() > kMaxShownStalls) {
+    std::erase_if(stalls, [focus = draft.clues.focus](const auto& each) {
+      return each.first > focus.second || each.first + each.second.length < focus.first;
+    });
+    std::ranges::stable_sort(stalls, std::greater(), [](const auto& each) { return each.second.length; });
+    stalls.resize(std::min(stalls.size(), kMaxShownStalls));
+    std::ranges::stable_sort(stalls, {}, [](const auto& each) { return each.first; });
+  }
+  for (const auto& [time, stall] : stalls) {
+    // Rows may be sorted by their events, and a stall has none of its own.
+    const auto before =
+        std::ranges::find_last_if(draft.history.events, [time](const Event& each) { return each.time <= time; });
+    draft.add(weight, time, Moment::Kind::kFault, "", in_words(stall)).event =
+        before.empty() ? band.from->index : before.front().index;
+  }
 }
 
 // What nodes logged when they started after a fault of the story, and what else was unusual since.

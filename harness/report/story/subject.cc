@@ -81,7 +81,8 @@ std::string stalls_before(const Background& background, const checkers::NodeExit
   std::string text;
   for (const FaultBand& band : background.bands) {
     if (crash == nullptr || band.node != crash->node) continue;
-    const auto stalls = last_stalls(band, crash->time);
+    auto stalls = stalls_during(band, crash->time);
+    if (stalls.size() > kMaxShownStalls) stalls.erase(stalls.begin(), stalls.end() - kMaxShownStalls);
     if (!stalls.empty()) text = "The last recorded stalls of its threads:";
     for (const auto& [time, stall] : stalls)
       text += fmt::format("\n  at {}, {}", checkers::seconds(time), in_words(stall));

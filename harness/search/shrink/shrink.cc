@@ -51,6 +51,7 @@ Shrunk shrink(const RunSettings& failing, const StillFails& still_fails, const S
   drop_performance_limits(trial);
   shorten_tour(trial);
   trial.try_short_wait();
+  thin_out_stalls(trial);
   do {
     removal.make_short();
     if (options.runs_are_slow) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 #include <map>
+#include <ranges>
 
 #include "harness/search/shrink/legal.h"
 #include "harness/settings/run_flags.h"
@@ -132,8 +133,14 @@ void simplify_fault(Trial& trial, size_t i, FaultEvent fault) {
   }
 }
 
-// Keeps either half of the line's moments, again and again. Returns false if the failure needs stalls of both.
+bool is_stalls(const Line& line) {
+  return std::holds_alternative<FaultEvent>(line) && std::get<FaultEvent>(line).action == Action::kStallThreads;
+}
+
+// Keeps either half of the line's moments, again and again. If the failure needs stalls of both, other parts of that
+// size may show it in a simpler way. Returns false if it has to stop before the parts are as small as they can be.
 bool halve_moments(Trial& trial, size_t i) {
+  constexpr int kPartsTried = 4;
   const auto keep = [&](int part, int of) {
     FaultEvent fewer = std::get<FaultEvent>(trial.lines()[i]);
     fewer.moments = {part, of};
@@ -142,7 +149,8 @@ bool halve_moments(Trial& trial, size_t i) {
   while (true) {
     const auto [part, of] = std::get<FaultEvent>(trial.lines()[i]).moments;
     if (2 * of > nemesis::MomentShare::kMaxParts) return true;
-    if (!keep(part, 2 * of) && !keep(part + of, 2 * of)) return false;
+    const auto keeps_half = [&](int other) { return keep(other % of, 2 * of) || keep(other % of + of, 2 * of); };
+    if (!std::ranges::any_of(std::views::iota(part, part + kPartsTried), keeps_half)) return false;
   }
 }
 
@@ -265,11 +273,25 @@ void simplify_lines(Trial& trial) {
   if (!trial.options().runs_are_slow) round_times(trial);
 }
 
+void thin_out_stalls(Trial& trial) {
+  if (!std::ranges::contains(trial.settings().schedule->faults, Action::kStallThreads, &FaultEvent::action)) return;
+  // With fixed latencies, an operation reaches its node at the same time whatever others are removed.
+  trial.try_settings([](RunSettings& s) {
+    s.world.longest_latency = s.world.shortest_latency;
+    s.world.longest_sync = s.world.shortest_sync;
+  });
+  for (size_t i = trial.lines().size(); i-- > 0;) {
+    if (!is_stalls(trial.lines()[i])) continue;
+    Lines without = trial.lines();
+    without.erase(without.begin() + static_cast<std::ptrdiff_t>(i));
+    if (!trial.attempt(std::move(without))) halve_moments(trial, i);
+  }
+}
+
 void narrow_stalls(Trial& trial) {
   std::vector<FaultEvent> still_dense;
   for (size_t i = 0; i < trial.lines().size(); ++i) {
-    const auto* fault = std::get_if<FaultEvent>(&trial.lines()[i]);
-    if (fault != nullptr && fault->action == Action::kStallThreads && !halve_moments(trial, i))
+    if (is_stalls(trial.lines()[i]) && !halve_moments(trial, i))
       still_dense.push_back(std::get<FaultEvent>(trial.lines()[i]));
   }
   for (const FaultEvent& stalls : still_dense) shorten_stalls(trial, stalls);

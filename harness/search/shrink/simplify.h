@@ -13,7 +13,10 @@ void simplify_settings(Trial& trial);
 void simplify_lines(Trial& trial);
 // In place of simplify_settings() if runs are slow: tries its likeliest steps together.
 void simplify_at_once(Trial& trial);
-// Leaves few stalls of threads. Call it last: while there are many, a race survives the removal of other lines.
+// Leaves few stalls of threads. Call it before lines are removed: among many stalls, each operation delays the next, so
+// that removing one changes which moments are chosen.
+void thin_out_stalls(Trial& trial);
+// The same, and where many stalls have to stay, it shortens their fault.
 void narrow_stalls(Trial& trial);
 
 }  // namespace harness::shrinking

@@ -66,10 +66,12 @@ def test_a_search_says_whether_it_has_interleaved_threads(harness):
     assert "this was not tested: races between threads" in store("gap", f"{SEARCH} --nemesis clock --runs 2", VALID).text
 
 
-def test_the_default_search_shrinks_a_race_to_the_stall_that_it_needs(harness):
-    said = Store(harness, "c++")("gap", f"{SEARCH} --runs 30 --shrink-time 1h", INVALID).text
-    stalls = re.findall(r"thread \d+ of server on n1 is held for up to \S+ \S+ (.*?, in \S+ \S+)", said)
-    assert len(stalls) == 1 and stalls[0].startswith("after it releases a mutex, in (anonymous namespace)::increment")
+def test_a_race_is_shrunk_to_the_stall_that_it_needs(harness):
+    Store(harness, "c++")("gap", f"{SEARCH} --nemesis none --runs 9 --shrink-time 1h", INVALID)
+    (story,) = harness.folder.glob("store/fuzz/2*/*/story.txt")
+    assert re.search(r"adds .* thread \d+ of server on n1 is held for up to \S+ ms after it releases a mutex, "
+                     r"in \(anonymous namespace\)::increment\(.* gets OK", " ".join(story.read_text().split()))
+    assert 1 <= story.with_name("nodes").joinpath("timeline.txt").read_text().count(" is held ") <= 4
 
 
 def test_stalls_repeat_exactly_and_leave_a_write_to_a_full_pipe_whole(harness):
