@@ -101,6 +101,13 @@ std::string name_of(const Thread& thread, const Scheduler& scheduler) {
                      program);
 }
 
+// A server may run one program in many processes.
+std::string name_among_processes(const Thread& thread, Scheduler& scheduler) {
+  const std::list<Process>& all = scheduler.processes();
+  const auto number = 1 + std::distance(all.begin(), std::ranges::find(all, thread.process->id, &Process::id));
+  return name_of(thread, scheduler) + (all.size() == 1 ? "" : " (process " + std::to_string(number) + ")");
+}
+
 std::string describe(const Thread& thread, const Scheduler& scheduler) {
   const long call = sleeping_call_of(thread.tracee.id()).value_or(thread.tracee.call());
   return name_of(thread, scheduler) + (call < 0 ? "" : ", last call " + name_of_call(call));
@@ -113,7 +120,7 @@ class PtraceSupervisor final : public Supervisor {
   PtraceSupervisor(pid_t first, pid_t subreaper, uint64_t seed, Extension* extension)
       : scheduler_(seed, subreaper),
         stalls_(scheduler_, sim::draw(seed, {4}), extension,
-                [this](const Thread& each) { return name_of(each, scheduler_); }),
+                [this](const Thread& each) { return name_among_processes(each, scheduler_); }),
         first_(first),
         extension_(extension),
         clock_error_(static_cast<int64_t>(sim::draw(seed, {1}) % 100'000)),
