@@ -54,6 +54,7 @@ UNSAFE = {
     "redis-cluster/redis-cluster": "no setting makes a primary wait for its replicas, so any failover may lose writes",
     "redis-everysec/redis-everysec": "it syncs once a second",
     "redis-sentinel/redis-sentinel": "no setting makes a primary wait for its replicas, so any failover may lose writes",
+    "shop/shop": "it is wrong on purpose; shop_test.py tests its fix",
     "sqlite/sqlite-off": "it never syncs",
     "zookeeper/sync": "a leader that was replaced answers reads",
 }

@@ -4,7 +4,8 @@ import shutil
 
 import pytest
 
-from support.programs import EXAMPLES, INVALID, needs_program, needs_simulated_targets
+from support.programs import EXAMPLES, INVALID, PROGRAMS, TREE, needs_program, needs_simulated_targets
+from tutorial_test import BLOCK, run
 
 pytestmark = pytest.mark.long("databases")
 
@@ -42,6 +43,15 @@ def test_a_search_finds_the_bug(harness, folder, bug):
     edits, name = BUGS[bug]
     write_shop(folder, edits)
     assert name in harness("fuzz --target shop/shop.toml --runs 20 --jobs 1 --first-only --shrink-time 0s", expect=INVALID).text
+
+
+def test_the_guide_prints_what_it_shows(folder):
+    write_shop(folder, [])
+    (folder / "bin").symlink_to(PROGRAMS)
+    (folder / "docs").symlink_to(TREE / "docs")
+    blocks = dict(BLOCK.findall((TREE / "docs/guides/applications.md").read_text("utf-8")))
+    run(blocks["console"], folder)
+    assert tuple(line[1:].strip() for line in blocks["diff"].splitlines()) == FIX
 
 
 def test_a_search_passes_the_fixed_shop(harness, folder):

@@ -44,7 +44,7 @@ def test_the_tutorial_prints_what_it_shows(folder):
 
 
 @pytest.mark.together
-@pytest.mark.parametrize("guide", [*GUIDES, "replicas", "targets"])
+@pytest.mark.parametrize("guide", [*GUIDES, "applications", "replicas", "targets"])
 def test_a_guide_shows_a_result_within_500_words(guide):
     page = (TREE / f"docs/guides/{guide}.md").read_text("utf-8")
     first = next(block for block in BLOCK.finditer(page) if block[2].startswith("$ "))

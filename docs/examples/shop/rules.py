@@ -11,11 +11,13 @@ stored, sold = cursor.fetchone()
 charges = redis.Redis("ledger", decode_responses=True).hvals("charges")
 placed = sorted({op["key"] for op in history if op["f"] == "order" and op["type"] == "ok"})
 
+
 def rule(name: str, orders: list[str], broken: dict[str, str]) -> None:
     print(json.dumps({"rule": name, "examined": len(orders)}))
     for order, sentence in broken.items():
         proof = [op["id"] for op in history if op["key"] == order and op["f"] == "order"]
         print(json.dumps({"rule": name, "broken": sentence, "operations": proof}))
+
 
 rule("kept", placed, {it: f"{it} was acknowledged, and is gone." for it in placed if it not in stored})
 rule("billed", stored, {it: f"{it} was never billed." for it in stored if it not in charges})

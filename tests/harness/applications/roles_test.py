@@ -21,7 +21,7 @@ def victims(harness, f):
 
 @pytest.mark.parametrize("world", ["--sim", pytest.param("--request-timeout 20s", marks=pytest.mark.slow)])
 def test_roles_start_in_order_and_only_one_serves_clients(harness, folder, world):
-    write_application(folder, rules=f"""command = ["echo", '{{{{"rule":"any","examined":1}}']""")
+    write_application(folder, rules="""command = ["echo", '{{"rule":"any","examined":1}']""")
     harness(RUN, *world.split(), "--nemesis=none", "--time-limit=2s")
     assert {each["node"] for each in records(harness, "order") + records(harness, "read")} == {"api1", "api2"}
     assert {"api1.log", "api2.log", "db.log", "worker.log"} <= {log.name for log in (harness.latest / "nodes").iterdir()}
