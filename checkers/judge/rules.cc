@@ -48,10 +48,10 @@ Result check_rule(const std::string& name, const CheckerInput& input) {
     result.summary = "undecided: " + why_unknown;
     result.doubt(Unknown::kSetUp, "find out why the command of [rules] could not decide the " + name);
   } else if (examined == 0) {
-    result.summary = "it examined nothing";
+    result.summary = "examined nothing";
     result.doubt("run for longer, or let the workload generate the operations that the " + name + " is about");
   } else {
-    result.summary = "it holds in " + count(examined, "case");
+    result.summary = "holds in " + count(examined, "case");
   }
   findings.move_into(result);
   const std::optional<Nanos> lost = input.lost_disks.beyond(input.promises.guarantees.survives_lost_disks.value_or(0));

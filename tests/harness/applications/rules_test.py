@@ -51,7 +51,7 @@ HOLDS = {"rule": "a", "examined": 1}
 
 
 @pytest.mark.parametrize("rules, verdicts, message", [
-    (printing({"rule": "a", "examined": 0}), {"rule a": "unknown"}, "it examined nothing"),
+    (printing({"rule": "a", "examined": 0}), {"rule a": "unknown"}, "examined nothing"),
     (printing(HOLDS, {"rule": "a", "unknown": "no ledger"}), {"rule a": "unknown"}, "undecided: no ledger"),
     (printing(HOLDS, then="echo oops >&2; exit 3"), {"rule a": "valid", "rules": "unknown"}, "exited with code 3: oops"),
     (printing(HOLDS, then="sleep 100"), {"rule a": "valid", "rules": "unknown"}, "did not finish"),
