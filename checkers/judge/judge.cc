@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "checkers/judge/rules.h"
 #include "checkers/explain.h"
 #include "checkers/findings/stored.h"
 #include "checkers/judge/advice.h"
@@ -10,6 +9,7 @@
 #include "checkers/judge/coverage.h"
 #include "checkers/judge/doubts.h"
 #include "checkers/judge/draft.h"
+#include "checkers/judge/rules.h"
 #include "checkers/judge/shapes.h"
 #include "checkers/semantics/kind_rules.h"
 
