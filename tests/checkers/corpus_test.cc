@@ -244,6 +244,8 @@ TEST(Corpus, EveryCheckerHasABadHistoryOfItsOwn) {
   for (const CheckerInfo& checker : all_checkers()) {
     if (checker.name == "clock" || checker.name == "staleness" || checker.name == "faults")
       continue;  // these checkers only report figures, and never reject a history
+    if (checker.name == "rules")
+      continue;  // a broken rule has a result of its own (harness/applications/rules_test.py)
     EXPECT_NE(std::find(caught.begin(), caught.end(), checker.name), caught.end()) << checker.name;
   }
 }

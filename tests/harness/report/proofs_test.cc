@@ -74,6 +74,7 @@ TEST(Proofs, EveryCheckerThatRejectsShowsTheLinesThatContradictEachOther) {
     const std::string name(checker.name);
     // These checkers only report figures, or need data that no history holds.
     if (name == "staleness" || name == "clock" || name == "stats" || name == "logs" || name == "faults") continue;
+    if (name == "rules") continue;  // a broken rule has a result of its own
     EXPECT_EQ(shown.count(name), 1u) << name;
   }
 }
