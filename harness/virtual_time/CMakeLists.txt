@@ -11,7 +11,8 @@ function(add_vdso_image target name)
   set(here ${CMAKE_CURRENT_FUNCTION_LIST_DIR})
   add_custom_command(
     OUTPUT ${name}_image.inc
-    COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 -O2 -fPIC -fno-exceptions -fno-stack-protector -fno-asynchronous-unwind-tables
+    COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 -O2 -fPIC -fno-plt -fno-exceptions -fno-stack-protector
+            -fno-asynchronous-unwind-tables
             -I${PROJECT_SOURCE_DIR} -shared -nostdlib -s -fuse-ld=bfd -Wl,--hash-style=both,--no-undefined,--build-id=none
             -Wl,-T,${here}/vdso.lds -o ${name}.so ${CMAKE_CURRENT_SOURCE_DIR}/${name}.cc
     COMMAND ${CMAKE_COMMAND} -D INPUT=${name}.so -D OUTPUT=${name}_image.inc -P ${here}/list_bytes.cmake

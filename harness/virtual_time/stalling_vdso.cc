@@ -7,9 +7,9 @@
 
 extern "C" {
 // glibc before version 2.34 has dlsym() in a library that a program may lack. Only glibc has the second function.
-[[gnu::weak, gnu::noplt]] void* dlsym(void* library, const char* name);
-[[gnu::weak, gnu::noplt]] int __pthread_mutex_unlock(void* mutex);
-[[gnu::weak, gnu::noplt]] unsigned long getauxval(unsigned long type);
+[[gnu::weak]] void* dlsym(void* library, const char* name);
+[[gnu::weak]] int __pthread_mutex_unlock(void* mutex);
+[[gnu::weak]] unsigned long getauxval(unsigned long type);
 }
 
 namespace {
