@@ -151,7 +151,7 @@ Draft run_wanted(const CheckerInput& input) {
   }
   Draft draft{input.data_type, {}};
   const std::vector<std::string>& only = input.options.only;
-  for (const std::string& rule : names_of_rules(input.operations)) {
+  for (const std::string& rule : names_of_rules(input.history)) {
     if (only.empty() || contains(only, rule) || contains(only, kRules))
       draft.results.push_back(run_checker(checker_of_rule(rule), input, std::nullopt));
   }

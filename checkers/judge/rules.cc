@@ -11,7 +11,9 @@ namespace checkers {
 namespace {
 
 std::string rule_of(const Event& record) {
-  return record.f == kRuleRecord && record.value["rule"].is_string() ? "rule " + record.value["rule"].string() : "";
+  return record.process == kNemesisProcess && record.f == kRuleRecord && record.value["rule"].is_string()
+             ? "rule " + record.value["rule"].string()
+             : "";
 }
 
 Witness witness_of_rule(const Event& record, const std::vector<Operation>& operations) {
@@ -64,10 +66,11 @@ Result check_rule(const std::string& name, const CheckerInput& input) {
 
 }  // namespace
 
-std::vector<std::string> names_of_rules(const Operations& operations) {
+std::vector<std::string> names_of_rules(const History& history) {
   std::vector<std::string> names;
-  for (const Event* record : operations.faults()) {
-    std::string name = rule_of(*record);
+  if (!history.test.has(kRules)) return names;
+  for (const Event& record : history.events) {
+    std::string name = rule_of(record);
     if (!name.empty() && !std::ranges::contains(names, name)) names.push_back(std::move(name));
   }
   return names;
@@ -94,7 +97,7 @@ Result check_program_of_rules(const CheckerInput& input) {
     result.doubt(Unknown::kSetUp, "fix the command of [rules] in the target file");
   } else {
     result.verdict = Verdict::kReported;
-    result.summary = "their command answered for " + count(std::ssize(names_of_rules(input.operations)), "rule");
+    result.summary = "their command answered for " + count(std::ssize(names_of_rules(input.history)), "rule");
   }
   return result;
 }

@@ -15,7 +15,7 @@ namespace checkers {
 inline constexpr std::string_view kRules = "rules";
 
 // The names of the results, such as "rule billed-once", in the order in which the program first named the rules.
-std::vector<std::string> names_of_rules(const Operations& operations);
+std::vector<std::string> names_of_rules(const History& history);
 // `name` is one of those, and must outlive the checker.
 Checker checker_of_rule(const std::string& name);
 

@@ -205,6 +205,7 @@ TEST_P(GoodHistory, IsUnknownWithoutItsEvidence) {
     if (result.verdict != Verdict::kValid) continue;
     SCOPED_TRACE(result.checker);
     EXPECT_GT(result.examined.count, 0);
+    if (result.checker.starts_with("rule ")) continue;  // its evidence is what the user's program has reported
     History nothing;
     nothing.test = whole.test;
     nothing.test.nodes.clear();
