@@ -66,6 +66,7 @@ export function storyView(story) {
   });
   const list = h("ol", { class: "moments" }, ...rows);
   list.style.setProperty("--nodes", String(story.nodes.length));
+  list.style.setProperty("--letters", String(Math.max(0, ...story.nodes.map((node) => node.length))));
   list.style.setProperty("--header", `${kHeader}px`);
   const picture = h("div", { class: "picture", tabindex: 0, role: "group", "aria-label": story.title }, list);
   const view = h(
