@@ -44,7 +44,7 @@ def test_shrinking_keeps_the_rule(harness, folder):
     replay(harness, *HALF_DONE, order(2.6, "b"), "@2.7s pause api2", "@2.8s resume api2", expect=INVALID)
     harness("shrink store/latest --out small", expect=INVALID)
     assert "pause" not in (folder / "small/schedule.txt").read_text().partition("\n@")[2]
-    assert harness("run --schedule small --json", expect=INVALID).violated == {"rule billed"}
+    assert harness("run --sim --schedule small --json", expect=INVALID).violated == {"rule billed"}
 
 
 HOLDS = {"rule": "a", "examined": 1}
