@@ -140,15 +140,6 @@ const Event* refused_write(const CheckerInput& input) {
   return probe == records.end() ? nullptr : *probe;
 }
 
-// The kinds of a custom workload that have not succeeded since the last fault, and that the harness did not repeat.
-std::vector<std::string> untried_kinds(const Operations& operations) {
-  auto kinds = unresumed_operations(operations);
-  for (const Event* record : operations.faults()) {
-    if (record->f == kWriteProbeRecord) kinds.erase(record->value["f"].string());
-  }
-  return kinds | std::views::keys | std::ranges::to<std::vector>();
-}
-
 // The phase "heal" is recorded only after the harness has waited for the nodes, which may be much later.
 Heal end_of_faults(const CheckerInput& input) {
   const Nanos heal = input.history.phase_time("heal").value_or(Nanos(0));
@@ -306,7 +297,7 @@ Result check_recovery(const CheckerInput& input) {
                                  count(answered + unanswered, "key"), join(first), named.size() > kNamed ? ", …" : "");
     note_excuse();
   } else if (const Event* probe = refused_write(input)) {
-    const bool is_of_one_kind = rules_of(input.history.test).opaque;
+    const bool is_of_one_kind = rules_of(input.history.test).opaque || probe->value["must_succeed"].boolean();
     const std::string& f = probe->value["f"].string();
     result.summary = fmt::format("{} could still be read at the end of the run, but no node accepted {}",
                                  count(answered, "key"), is_of_one_kind ? "\"" + f + "\" any more" : "a write");

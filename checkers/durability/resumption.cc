@@ -26,4 +26,12 @@ std::map<std::string, std::vector<const Operation*>> unresumed_operations(const 
   return kinds;
 }
 
+std::vector<std::string> untried_kinds(const Operations& operations) {
+  auto kinds = unresumed_operations(operations);
+  for (const Event* record : operations.faults()) {
+    if (record->f == kWriteProbeRecord) kinds.erase(record->value["f"].string());
+  }
+  return kinds | std::views::keys | std::ranges::to<std::vector>();
+}
+
 }  // namespace checkers

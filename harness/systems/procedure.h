@@ -31,7 +31,7 @@ enum class RecoveryStep {
   kRules,             // the user's own rules; they come before any write that is not settled or not in the history
   kQuietRound,        // writes that nothing conflicts with (workloads/quiet_round.h), unless the store is linearizable
   kProbeWrite,        // some node must accept a write of the workload
-  kRepeatOperations,  // each kind of operation of a custom workload must succeed again
+  kRepeatOperations,  // each kind of operation that has succeeded must succeed again
   kDumpAgain,         // dumps the replicas after the reads have repaired them
   kProbeNodes,        // every node must serve System::probe_requests
   kPowerCycle,        // kills all nodes, restarts them and dumps the replicas

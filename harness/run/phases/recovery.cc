@@ -158,9 +158,37 @@ void probe_write(Aftermath& after) {
   if (!run.ended()) run.recorder.add(probe.record());
 }
 
+// A healthy store may refuse to remove what it does not have, or not yet. So each other kind of write is about
+// something that the first kind has put in, before the pause between two attempts.
+void try_other_kinds_of_write(Aftermath& after, const workloads::KindUsage& usage) {
+  RunContext& run = after.run;
+  const std::vector<std::string> untried = untried_kinds(checkers::Operations(run.recorder.settled()));
+  WriteProbe basis = WriteProbe::of_workload(run, *usage.probe, usage.operations.front().f);
+  for (const workloads::OperationForm& form : usage.operations) {
+    const std::string f(form.f);
+    if (!std::ranges::contains(untried, f) || !form.keyed || !form.writes({})) continue;
+    const bool is_basis = &form == &usage.operations.front();
+    WriteProbe follower = WriteProbe::following(basis, f);
+    WriteProbe& probe = is_basis ? basis : follower;
+    if (!is_basis) basis.run();
+    retry_until_recovery_limit(after, "no node accepts " + f, [&] {
+      const bool is_accepted = probe.run();
+      if (!is_accepted && !is_basis) basis.run();
+      return is_accepted;
+    });
+    if (run.ended()) return;
+    checkers::Event record = probe.record();
+    record.value.set("must_succeed", true);
+    run.recorder.add(std::move(record));
+  }
+}
+
 void repeat_unresumed_operations(Aftermath& after) {
   RunContext& run = after.run;
-  if (!after.all_keys_read || !rules_of(data_of(run.settings)).opaque) return;
+  if (!after.all_keys_read) return;
+  if (const workloads::KindUsage& usage = usage_of(data_of(run.settings)); usage.probe)
+    return try_other_kinds_of_write(after, usage);
+  if (!rules_of(data_of(run.settings)).opaque) return;
   const std::optional<std::vector<std::string>>& may_fail = run.system.traits().may_fail;
   std::map<std::string, WriteProbe> probes;
   for (const checkers::Operations all(run.recorder.settled()); const auto& [f, newest] : unresumed_operations(all)) {

@@ -14,8 +14,11 @@ namespace harness {
 
 class WriteProbe {
  public:
-  // Sends new writes of the run's workload.
-  static WriteProbe of_workload(RunContext& run, const workloads::Probe& how);
+  // Sends new writes of the run's workload: those with the name `f`, unless that is empty.
+  static WriteProbe of_workload(RunContext& run, const workloads::Probe& how, std::string_view f = "");
+  // Sends the operation `f` for what `basis` has written last, such as the removal of its member. `basis` must have
+  // run, and must outlive the result.
+  static WriteProbe following(const WriteProbe& basis, const std::string& f);
   // Sends these operations of a custom workload again, one after another. There must be at least one.
   static WriteProbe repeating(RunContext& run, const std::vector<const checkers::Operation*>& operations);
 
@@ -37,6 +40,7 @@ class WriteProbe {
   const bool may_be_known_;    // see workloads::Probe
   checkers::Value malformed_;  // the fields of a completion with a malformed answer, which no later try takes back
   checkers::Value outcome_;
+  workloads::Operation last_write_;
 };
 
 }  // namespace harness
