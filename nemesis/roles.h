@@ -15,6 +15,7 @@ struct Role {
 
   std::string name;
   std::vector<std::string> nodes = {};  // none for a job, which runs once and has no faults
+  std::vector<std::string> after = {};  // the roles that must be ready, or have done their job, before it starts
   bool serves_clients = false;
   bool is_supervised = false;  // it is restarted whenever it exits, and that is no crash
   bool has_files = false;

@@ -2,9 +2,10 @@ target_sources(harness_cli PRIVATE
   check.cc
   command_line.cc
   completion.cc
-  compose.cc compose_config.cc
+  compose.cc compose_config.cc compose_roles.cc compose_service.cc
   convert.cc
   debug.cc
+  draft_images.cc draft_programs.cc
   explore.cc
   flags.cc
   fuzz.cc

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 
 #include "harness/base/printable.h"
@@ -15,22 +16,26 @@
 namespace harness {
 namespace {
 
-const ImageSetup* images_of_nodes(const System& system) {
-  const auto& images = system.traits().images;
-  return images && !images->of_nodes.empty() ? images.get() : nullptr;
+bool runs_from_image(const System& system, const Host& host) {
+  return system.traits().images && system.traits().images->runs(host.name);
 }
 
 // `lines` has the new line of each node that needs one. A node's own section overrides [node], so the line can go to
 // [node] only if the nodes agree both before and after the change.
-std::string lines_to_change(const std::map<std::string, std::string>& lines, const std::vector<Host>& hosts,
+std::string lines_to_change(const std::map<std::string, std::string>& lines, Session& session,
                             const auto& present_value) {
+  const std::vector<Host>& hosts = session.environment().hosts.hosts();
   const bool is_common =
       lines.size() == hosts.size() && std::ranges::all_of(hosts, [&](const Host& host) {
         return lines.at(host.name) == lines.begin()->second && present_value(host) == present_value(hosts.front());
       });
-  if (is_common) return "\n    under [node]: " + lines.begin()->second;
+  std::map<std::string, std::string> by_section;
+  for (const auto& [node, line] : lines) {
+    const nemesis::Role* role = nemesis::role_of(session.settings().cluster.roles, node);
+    by_section.emplace(role != nullptr ? "role." + role->name : is_common ? "node" : "node." + node, line);
+  }
   std::string text;
-  for (const auto& [node, line] : lines) text += fmt::format("\n    under [node.{}]: {}", node, line);
+  for (const auto& [section, line] : by_section) text += fmt::format("\n    under [{}]: {}", section, line);
   return text;
 }
 
@@ -71,7 +76,7 @@ std::set<std::string> folders_with_data(const ImageSetup& images, const std::str
                                         const OutsideFiles::Found& found) {
   std::set<std::string> folders;
   for (const OutsideFiles::File& file : found.with_data) {
-    if (file.node == node) folders.insert(data_folder_for(file.path, images.of_nodes));
+    if (file.node == node) folders.insert(data_folder_for(file.path, images.node(node).image));
     for (const auto& [path, source] : images.node(node).mounts) {
       if (file.node.empty() && file.path != source && is_within(file.path, source)) folders.insert(path);
     }
@@ -83,11 +88,11 @@ std::set<std::string> folders_with_data(const ImageSetup& images, const std::str
 }  // namespace
 
 std::string port_corrections(const System& system, Session& session) {
-  if (images_of_nodes(system) == nullptr) return "";
   const std::vector<Host>& hosts = session.environment().hosts.hosts();
   std::map<std::string, std::string> lines;
   std::string facts;
-  for (const Host& host : hosts) {
+  for (const Host& host : hosts | std::views::take(serving_nodes(session.settings()))) {
+    if (!runs_from_image(system, host)) continue;
     std::set<uint16_t> open, on_loopback;
     for (const auto& [port, is_local] : session.testbed().listening(host.name))
       (is_local ? on_loopback : open).insert(port);
@@ -108,18 +113,18 @@ std::string port_corrections(const System& system, Session& session) {
     lines[host.name] = fmt::format("port = {}{}", best.front(), is_among_them || best.size() > 1 ? "  # a guess" : "");
   }
   if (lines.empty()) return facts.substr(0, facts.size() - 1);
-  return facts + "Change the target file, and check it again:" + lines_to_change(lines, hosts, [](const Host& host) {
+  return facts + "Change the target file, and check it again:" + lines_to_change(lines, session, [](const Host& host) {
            return host.port;
          });
 }
 
 std::string data_corrections(const System& system, Session& session, const OutsideFiles::Found& found) {
-  const ImageSetup* images = images_of_nodes(system);
-  if (images == nullptr) return "";
+  const ImageSetup* images = system.traits().images.get();
   const std::vector<Host>& hosts = session.environment().hosts.hosts();
   std::map<std::string, std::string> lines;
   std::set<std::string> unmounted;
   for (size_t i = 0; i < hosts.size(); ++i) {
+    if (!runs_from_image(system, hosts[i])) continue;
     const ImageSetup::Node node = images->node(hosts[i].name);
     const std::set<std::string> missing = folders_with_data(*images, hosts[i].name, found);
     if (missing.empty()) continue;
@@ -137,7 +142,7 @@ std::string data_corrections(const System& system, Session& session, const Outsi
   }
   if (lines.empty()) return "";
   return "Disk faults would miss what the workload wrote. Change the target file, and check it again:" +
-         lines_to_change(lines, hosts, [images](const Host& host) { return images->node(host.name).data; }) +
+         lines_to_change(lines, session, [images](const Host& host) { return images->node(host.name).data; }) +
          (unmounted.empty() ? "" : fmt::format("\n    remove from the mounts: {}", fmt::join(unmounted, ", ")));
 }
 

@@ -74,17 +74,21 @@ std::string container_fields(const TargetDraft::Node& node, const TargetDraft::N
   return text;
 }
 
-std::string draft_head(const TargetDraft& draft) {
+std::string draft_comment(const TargetDraft& draft) {
   std::string text = "# `harness target check FILE` tries this file. docs/reference/target-files.md has all fields.\n";
   if (!draft.left_out.empty()) text += "#\n# Left out of the compose file:\n";
   for (const std::string& each : draft.left_out) text += fmt::format("#   {}\n", on_one_line(each));
-  text += fmt::format(R"(nodes = {}
+  return text;
+}
+
+std::string draft_head(const TargetDraft& draft) {
+  const std::string text = fmt::format(R"(nodes = {}
 workloads = ["register"]  # also "counter", "set", "lin-kv" and others, if the client has their operations
 promises = "{}"  # what the store guarantees: "eventual", "read-after-write" or "linearizable"
 # survives = "nothing"  # if a node that is killed may lose acknowledged writes
 # may_lose_seconds = 2  # if it acknowledges writes at once, and syncs them within this time
 )",
-                      draft.nodes.size(), draft.nodes.size() == 1 ? "linearizable" : "eventual");
+                                       draft.nodes.size(), draft.nodes.size() == 1 ? "linearizable" : "eventual");
   if (!draft.user.empty()) return text + fmt::format("user = {}\n", toml_string(draft.user));
   return draft.image.empty() ? text
                              : text + "# user = \"NAME\"  # without root: the user that the entry point switches to\n";
@@ -101,13 +105,19 @@ std::string draft_node_section(const TargetDraft& draft, const TargetDraft::Node
   return common.command.empty() ? text : text + fmt::format("command = {}\n", toml_list(common.command));
 }
 
-std::string draft_single_node(size_t number, TargetDraft::Node node, const TargetDraft::Node& common) {
+// The fields of one node or role, where they differ from `common`.
+std::string own_fields(const TargetDraft::Node& node, const TargetDraft::Node& common) {
   std::string fields;
   if (!node.host_name.empty()) fields += fmt::format("hostname = {}\n", toml_string(node.host_name));
   if (!node.aliases.empty()) fields += fmt::format("aliases = {}\n", toml_list(node.aliases));
   fields += container_fields(node, common);
   if (node.command != common.command) fields += fmt::format("command = {}\n", toml_list(node.command));
   if (node.ready != common.ready) fields += fmt::format("ready = {}\n", toml_list(node.ready));
+  return fields;
+}
+
+std::string draft_single_node(size_t number, TargetDraft::Node node, const TargetDraft::Node& common) {
+  const std::string fields = own_fields(node, common);
   for (const auto& [name, value] : common.environment) node.environment.erase(name);
   for (const auto& [path, source] : common.mounts) node.mounts.erase(path);
   return (fields.empty() ? "" : fmt::format("\n[node.n{}]\n{}", number, fields)) +
@@ -128,6 +138,45 @@ write = "PUT /{key} {value}"
 )";
 }
 
+std::string draft_role_section(const TargetDraft::Node& node) {
+  const TargetDraft::Role& role = node.role;
+  std::string text = fmt::format("\n[role.{}]\nimage = {}\n", role.name, toml_string(role.image));
+  if (role.nodes > 1) text += fmt::format("nodes = {}\n", role.nodes);
+  if (role.serves_clients) text += "serves_clients = true\n";
+  if (role.is_job) text += "job = true\n";
+  if (role.is_restarted) text += "restart = true\n";
+  if (!role.after.empty()) text += fmt::format("after = {}\n", toml_list(role.after));
+  if (!role.user.empty()) text += fmt::format("user = {}\n", toml_string(role.user));
+  return text + own_fields(node, {}) + variables_section(fmt::format("role.{}.mounts", role.name), node.mounts) +
+         variables_section(fmt::format("role.{}.environment", role.name), node.environment);
+}
+
+std::string draft_application(const TargetDraft& draft) {
+  const std::string program = "{folder}/" + without_placeholders(draft.client_program);
+  std::string text = draft.protocol.empty() ? R"(workloads = ["custom"])" : R"(workloads = ["register"]
+promises = "eventual"  # what clients may rely on: "eventual", "read-after-write" or "linearizable")";
+  text += R"(
+settle_seconds = 5  # after the last fault, the application has this long to finish its work
+# A role that need not survive a power cut says survives = "kill", and one that must not be killed says "nothing".
+)";
+  for (const TargetDraft::Node& node : draft.nodes) text += draft_role_section(node);
+  if (!draft.protocol.empty()) return text + draft_client_section(draft);
+  return text + fmt::format(R"(
+[workload]
+command = {}
+# may_fail = []  # the operations that a healthy application may go on refusing; all others must succeed again
+
+[client]
+command = {}
+
+[rules]
+command = {}
+)",
+                            toml_list({"python3", program, "workload"}),
+                            toml_list({"python3", program, "client", "{timeout}"}),
+                            toml_list({"python3", program, "rules"}));
+}
+
 }  // namespace
 
 std::string without_placeholders(const std::string& text) {
@@ -142,8 +191,9 @@ std::string data_line(const TargetDraft::Words& folders) {
 }
 
 std::string target_file_text(const TargetDraft& draft) {
+  if (draft.has_roles()) return draft_comment(draft) + draft_application(draft);
   const TargetDraft::Node common = common_to(draft.nodes);
-  std::string text = draft_head(draft) + draft_node_section(draft, common);
+  std::string text = draft_comment(draft) + draft_head(draft) + draft_node_section(draft, common);
   text += variables_section("node.mounts", common.mounts) + variables_section("environment", common.environment);
   for (size_t i = 0; i < draft.nodes.size(); ++i) text += draft_single_node(i + 1, draft.nodes[i], common);
   if (std::ranges::any_of(draft.nodes, [](const TargetDraft::Node& node) { return !node.ready.empty(); })) {
@@ -151,50 +201,6 @@ std::string target_file_text(const TargetDraft& draft) {
     if (!common.ready.empty()) text += fmt::format("command = {}\n", toml_list(common.ready));
   }
   return text + draft_client_section(draft);
-}
-
-std::string client_program_text() {
-  return R"py("""A client of the store. It reads one operation per line, and prints one outcome per line (docs/guides/targets.md)."""
-
-import json
-import sys
-from typing import Any, Optional
-
-TIMEOUT = float(sys.argv[1])  # seconds for one operation
-
-
-class Refused(Exception):
-    """Raise this only if the operation definitely had no effect."""
-
-
-def read(host: str, port: int, key: str) -> Optional[str]:
-    """Returns the key's value at this node, or None if it has none."""
-    raise NotImplementedError("read")
-
-
-def write(host: str, port: int, key: str, value: str) -> None:
-    """Returns when this node has acknowledged the write. It must not retry."""
-    raise NotImplementedError("write")
-
-
-def carry_out(operation: dict[str, Any]) -> dict[str, Any]:
-    host, port = operation["address"].split(":")
-    try:
-        if operation["f"] == "read":
-            return {"type": "ok", "value": read(host, int(port), operation["key"])}
-        write(host, int(port), operation["key"], operation["value"])
-        return {"type": "ok"}
-    except NotImplementedError as missing:
-        sys.exit(f"fill in the function {missing} in {sys.argv[0]}")
-    except Refused as error:
-        return {"type": "fail", "refused": True, "error": str(error)}
-    except Exception as error:  # it may have had an effect
-        return {"type": "info", "error": repr(error)}
-
-
-for line in sys.stdin:
-    print(json.dumps(carry_out(json.loads(line))), flush=True)
-)py";
 }
 
 }  // namespace harness

@@ -115,8 +115,9 @@ void OutsideFiles::add_keys(const checkers::History& history) {
 
 // Otherwise only the files that are open are known.
 bool OutsideFiles::sees_all_writes() const {
+  const auto& images = system_.traits().images;
   return (settings_.ssh.hosts.empty() && testbed_.guard().has_view()) ||
-         (system_.traits().images && !system_.traits().images->of_nodes.empty());
+         (images && std::ranges::all_of(hosts_, [&images](const Host& host) { return images->runs(host.name); }));
 }
 
 void OutsideFiles::add_local_files(std::vector<File>& files) const {

@@ -84,7 +84,7 @@ std::string note_on_files_beyond_disk(const std::vector<std::string>& files) {
   if (files.empty()) return "";
   return fmt::format(
       "The nodes wrote {} outside their data folder, where power cuts and other disk faults do not reach. If the store "
-      "keeps data there, add that folder to data under [node] in the target file.",
+      "keeps data there, add that folder to data under [node] or its role in the target file.",
       first_paths(files));
 }
 

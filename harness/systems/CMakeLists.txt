@@ -33,6 +33,7 @@ cold_sources(harness_systems
   http_wire.cc
   program/json_dumps.cc
   program/program_target.cc
+  program/target_containers.cc
   program/target_fields.cc
   program/target_file.cc
   program/target_images.cc

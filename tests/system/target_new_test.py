@@ -6,6 +6,7 @@ import tomllib
 
 import pytest
 
+from support.images import base_system, save_archive
 from support.programs import BAD_INPUT, EXAMPLES
 
 
@@ -46,9 +47,9 @@ def test_nothing_is_written_after_a_mistake(harness, folder, words, said):
 @pytest.fixture
 def draft(harness, folder):
     """Drafts from services that are already as `docker-compose config` prints them. Returns the output and the file."""
-    def of_services(services, flags="--image root", expect=0, **more):
+    def of_services(services, flags="--image root", expect=0, client="--client redis", **more):
         (folder / "compose.yaml").write_text(json.dumps({"name": "shop", "services": services} | more))
-        said = harness(f"target new my.toml --client redis --compose compose.yaml {flags}", expect=expect,
+        said = harness(f"target new my.toml {client} --compose compose.yaml {flags}", expect=expect,
                        PATH=f"{folder}:{os.environ['PATH']}").text
         return said, None if expect else tomllib.loads((folder / "my.toml").read_text())
 
@@ -119,3 +120,69 @@ def test_the_nodes_are_found_beside_a_proxy(draft, services, flags, names):
     (IN_PROFILE, "--image root", "--profile cluster"), ({"a": BUILT | {"scale": 51}}, "--image root", "1 to 50 nodes")])
 def test_a_proxy_is_never_chosen_for_lack_of_other_nodes(draft, services, flags, remedy):
     assert remedy in draft(services | PROXY, flags, expect=BAD_INPUT)[0]
+
+
+def after(condition, *names):
+    return {"depends_on": {name: {"condition": f"service_{condition}"} for name in names}}
+
+
+def roles_of(draft, services, flags):
+    said, target = draft({name: {"image": "root"} | service for name, service in services.items()}, flags, client="")
+    return said, target["role"]
+
+
+@pytest.mark.together
+def test_every_service_becomes_a_role(draft, folder, monkeypatch):
+    monkeypatch.setenv("XDG_CACHE_HOME", str(folder))
+    config = {"Volumes": {"/db": {}}, "Healthcheck": {"Test": ["CMD", "ping"]}}
+    save_archive(folder / "db.tar", [base_system("db")], config)
+    (folder / "src").mkdir()
+    (folder / "src/main.py").touch()
+    said, target = draft({
+        "db": {"image": "db.tar", "user": "db", "ports": [{"target": 5432}]},
+        "migrate": BUILT | after("healthy", "db") | {"command": ["migrate"], "restart": "on-failure"},
+        "Order_API": BUILT | after("completed_successfully", "migrate") | {
+            "deploy": {"replicas": 2, "restart_policy": {"condition": "any"}}, "ports": [{"target": 80}], "cap_add": ["ALL"],
+            "healthcheck": {"test": ["CMD-SHELL", "curl db"]}, "environment": {"DB": "db"}},
+        "worker": BUILT | after("started", "db", "traces") | {
+            "restart": "no", "volumes": [{"type": "bind", "source": str(folder / "src"), "target": "/app"}]},
+        "traces": {"image": "traces"}, "debug": {"image": "debug", "profiles": ["tools"]},
+    }, "--serving Order_API --without traces --image worker=root", client="")
+    assert target["role"] == {
+        "db": {"image": "./db.tar", "user": "db", "data": "/db", "ready": ["ping"]},
+        "migrate": {"image": "./root", "job": True, "after": ["db"], "command": ["migrate"]},
+        "orderapi": {"image": "./root", "nodes": 2, "serves_clients": True, "restart": True, "after": ["migrate"], "port": 80,
+                     "aliases": ["Order_API"], "ready": ["/bin/sh", "-c", "curl db"], "environment": {"DB": "db"}},
+        "worker": {"image": "./root", "after": ["db"], "mounts": {"/app": "./src"}}}
+    assert all(each in said for each in ("the service traces", "the service debug", "of Order_API: cap_add", "draw, send and rules"))
+    assert target["rules"]["command"] == ["python3", "{folder}/my-test.py", "rules"] and (folder / "my-test.py").exists()
+
+
+@pytest.mark.together
+def test_a_role_waits_for_what_its_peers_and_left_out_services_wait_for(draft):
+    services = {"init": {"image": "./root"}, "proxy": after("completed_successfully", "init"), "a": after("started", "proxy"),
+                "b": after("started", "a"), "c": after("healthy", "a")}
+    _, roles = roles_of(draft, services, "--serving a --without proxy")
+    assert {name: role.get("after") for name, role in roles.items()} == {"init": None, "a": ["init"], "b": ["init"], "c": ["a"]}
+
+
+@pytest.mark.together
+def test_any_name_of_a_service_stays_a_host_name(draft, harness):
+    names = ["api", "api1", "a-p-i", "client", "1", "a-service-with-a-very-long-name", "a-service-with-a-very-long-name-2"]
+    _, roles = roles_of(draft, {name: {"scale": 2 if name == "api" else 1} for name in names}, "--serving api")
+    assert sorted(role.get("hostname") or role.get("aliases", [name])[0] for name, role in roles.items()) == sorted(names)
+    assert "the image has no command of its own" in harness("target check my.toml", expect=BAD_INPUT).text
+
+
+@pytest.mark.together
+@pytest.mark.parametrize("flags, remedy", [
+    ("", "name those that clients talk to with --serving"), ("--serving web", "Its services are api, init, proxy, tool"),
+    ("--serving api --without web", "correct --without"), ("--serving api --without api", "both --serving and --without"),
+    ("--serving init", "does not keep running"), ("--serving tool", "--profile tools"),
+    ("--serving api --image root", "--image SERVICE=root"), ("--serving api --image api=root", "the service proxy: "),
+    ("--serving api --without proxy", "docker compose build")])
+def test_a_mistake_about_an_application_has_a_remedy(draft, folder, flags, remedy):
+    services = {"api": BUILT | after("completed_successfully", "init"), "init": BUILT, "proxy": {"image": "./proxy.tar"},
+                "tool": BUILT | {"profiles": ["tools"]}}
+    assert remedy in draft(services, flags, expect=BAD_INPUT, client="")[0]
+    assert not (folder / "my.toml").exists()

@@ -89,6 +89,7 @@ Image configured_image(const fs::path& root, const nlohmann::json& file) {
     if (const auto number = whole_number<uint16_t>(port.substr(0, port.find("/tcp")))) image.ports.push_back(*number);
   }
   std::ranges::sort(image.ports);
+  image.health_check = setting_of<Words>(setting_of<nlohmann::json>(config, "Healthcheck"), "Test");
   return image;
 }
 

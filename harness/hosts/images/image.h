@@ -21,7 +21,8 @@ struct Image {
   std::string user = {};                      // NAME or NAME:GROUP, by name or number; empty: root
   std::string working_directory = {};
   std::vector<std::string> volumes = {};
-  std::vector<uint16_t> ports = {};  // the exposed ports of TCP, in ascending order
+  std::vector<uint16_t> ports = {};            // the exposed ports of TCP, in ascending order
+  std::vector<std::string> health_check = {};  // as Docker has it: "NONE", or "CMD" or "CMD-SHELL" and its arguments
 };
 
 // `source` is a path relative to `folder`, or a name that Docker or Podman has. Unpacks the image unless it is in the

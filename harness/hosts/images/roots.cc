@@ -8,6 +8,8 @@
 
 #include <algorithm>
 #include <fstream>
+#include <ranges>
+#include <set>
 
 #include "harness/base/privileges.h"
 #include "harness/hosts/guard/entries.h"
@@ -47,10 +49,11 @@ void find_written_files(const std::filesystem::path& layer, const std::filesyste
 }  // namespace
 
 std::vector<std::filesystem::path> ImageSetup::roots() const {
-  std::vector<std::filesystem::path> all;
-  if (!of_nodes.empty()) all.push_back(of_nodes);
-  if (!of_clients.empty() && of_clients != of_nodes) all.push_back(of_clients);
-  return all;
+  std::set<std::filesystem::path> all(std::from_range, hostless | std::views::values);
+  all.insert_range(nodes | std::views::values | std::views::transform(&Node::image));
+  all.insert(other_nodes.image);
+  all.erase("");
+  return {all.begin(), all.end()};
 }
 
 // A node also has its own name, unless another has taken that.
@@ -73,11 +76,14 @@ Status mount_places(const ImageSetup& images, const std::vector<std::string>& no
     return std::unexpected(errno_text("mounting a tmpfs for the images") +
                            container_remedy("--security-opt apparmor=unconfined"));
   }
-  Status mounted = images.of_clients.empty() ? Status() : mount_root(images.of_clients, places / kPlaceOfClients);
-  for (size_t i = 0; mounted && !images.of_nodes.empty() && i < nodes.size(); ++i) {
-    mounted = mount_root(images.of_nodes, places / nodes[i]);
-    const std::filesystem::path host_name = places / nodes[i] / kHostNameInPlace;
-    std::ofstream(host_name) << images.names_of(nodes[i]).front() << '\n';
+  Status mounted;
+  for (const auto& [place, image] : images.hostless)
+    mounted = mounted.and_then([&] { return mount_root(image, places / place); });
+  for (const std::string& node : nodes) {
+    if (!mounted || !images.runs(node)) continue;
+    mounted = mount_root(images.node(node).image, places / node);
+    const std::filesystem::path host_name = places / node / kHostNameInPlace;
+    std::ofstream(host_name) << images.names_of(node).front() << '\n';
     ::chmod(host_name.c_str(), 0644);
   }
   for (const std::filesystem::path& root : images.roots()) {
@@ -88,7 +94,7 @@ Status mount_places(const ImageSetup& images, const std::vector<std::string>& no
 
 WrittenFiles files_in_layer(const ImageSetup& images, const std::filesystem::path& places, const std::string& node) {
   WrittenFiles found;
-  if (!images.of_nodes.empty()) find_written_files(places / node / kLayerInPlace, images.of_nodes, "", found);
+  if (images.runs(node)) find_written_files(places / node / kLayerInPlace, images.node(node).image, "", found);
   return found;
 }
 

@@ -1,7 +1,7 @@
 // The root folders of the programs that run from images. They are mounted once for a run, so a node's writable layer
 // outlives its restarts, and the commands that run in its image share that layer.
 //
-// One file system in memory has a place for each node, and one for all clients:
+// One file system in memory has a place for each node and job, and one for all clients:
 //
 //   NAME/root       an overlay of the image and NAME/layer
 //   NAME/hostname   the node's host name
@@ -25,18 +25,20 @@ inline constexpr char kRootInPlace[] = "root", kHostNameInPlace[] = "hostname", 
 
 // What hosts must know about the images of a store. By default there are none.
 struct ImageSetup {
-  std::filesystem::path of_nodes = {}, of_clients = {};  // Image::root
   struct Node {
+    std::filesystem::path image = {};                          // Image::root; empty if it runs on the machine
     std::vector<std::string> names = {};                       // its host name, and then its other names
     std::vector<std::string> data = {};                        // where it sees the folders of its disk
     uint16_t port = 0;                                         // on which it listens; 0: the hosts choose
     std::map<std::string, std::filesystem::path> mounts = {};  // files of the machine, by their path in the image
   };
-  std::map<std::string, Node> nodes = {};  // those that have settings of their own
-  Node other_nodes = {};                   // without names
-  std::string advice = {};                 // a line for the error if nodes do not start, with its line break before it
+  std::map<std::string, Node> nodes = {};                      // those that have settings of their own
+  Node other_nodes = {};                                       // without names
+  std::map<std::string, std::filesystem::path> hostless = {};  // the images of clients and jobs, by their places
+  std::string advice = {};  // a line for the error if nodes do not start, with its line break before it
 
-  std::vector<std::filesystem::path> roots() const;  // those that are not empty
+  std::vector<std::filesystem::path> roots() const;  // of all images, each once
+  bool runs(const std::string& name) const { return !node(name).image.empty(); }
   Node node(const std::string& name) const;
   std::vector<std::string> names_of(const std::string& name) const { return node(name).names; }
 };

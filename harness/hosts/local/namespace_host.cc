@@ -146,7 +146,8 @@ class NamespaceHostProcess {
 
   // Commands that run in a node's image join its network. `own` is this process in the machine's /proc.
   void link_networks(const std::filesystem::path& own) const {
-    for (size_t i = 0; !setup_.images.of_nodes.empty() && i < namespaces_.size(); ++i) {
+    for (size_t i = 0; i < namespaces_.size(); ++i) {
+      if (!setup_.images.runs(setup_.hosts[i].name)) continue;
       (void)!symlinkat((own / "fd" / std::to_string(namespaces_[i].get())).c_str(), image_places_.get(),
                        (setup_.hosts[i].name + "/" + kNetworkInPlace).c_str());
     }

@@ -51,8 +51,13 @@ void NodeExits::crashed(const ProcessEnd& end, const std::string& report) {
   const std::string how =
       end.signal != 0 ? fmt::format("signal {}", end.signal) : fmt::format("exit code {}", end.code);
   if (!startup_.done()) {
-    return startup_.fail(
-        fmt::format("node {} exited during startup, {}{}{}", end.host, how, report.empty() ? "" : ":\n", report));
+    constexpr char kAdviceForRoles[] =
+        "\nIf it needs another role first, give that one `ready` and name it in `after`. If it is meant to end, set "
+        "job "
+        "= true, and if a supervisor would start it again, restart = true";
+    return startup_.fail(fmt::format("node {} exited during startup, {}{}{}{}", end.host, how,
+                                     report.empty() ? "" : ":\n", report,
+                                     run_.settings.cluster.roles.empty() ? "" : kAdviceForRoles));
   }
   run_.display.note(end.why.empty() ? fmt::format("node {} exited unexpectedly: {}", end.host, how)
                                     : fmt::format("{}: {}", end.host, end.why));

@@ -5,11 +5,10 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <optional>
+#include <set>
 #include <utility>
 
 #include "harness/base/duration.h"
-#include "harness/run/base/repeated_command.h"
 
 namespace harness {
 namespace {
@@ -36,28 +35,40 @@ Startup::Status Startup::start_alike_nodes() {
   return {};
 }
 
-// Each role starts when those before it are ready, or have done their job.
+// A role waits only for those that it names. Others may need each other to get ready, as the members of a cluster do.
 Startup::Status Startup::start_roles() {
-  const std::vector<Host>& hosts = run_.environment.hosts.hosts();
-  const auto index_of = [&hosts](const std::string& node) {
-    return static_cast<size_t>(std::ranges::find(hosts, node, &Host::name) - hosts.begin());
+  std::set<std::string> started;
+  const auto is_ready = [&](const std::string& role) {
+    return started.contains(role) && !std::ranges::contains(awaited_, role, &Awaited::role);
   };
-  for (const nemesis::Role& role : run_.settings.cluster.roles) {
-    Status done = role.nodes.empty()
-                      ? repeat_until_success(run_.system.launch(run_.settings.cluster, hosts, 0).jobs.at(role.name),
-                                             "does the job " + role.name)
-                      : Status();
-    for (const std::string& node : role.nodes) done = done.and_then([&] { return start_node(index_of(node)); });
-    for (const std::string& node : role.nodes) done = done.and_then([&] { return await_command_of(index_of(node)); });
-    if (!done || run_.ended()) return done;
+  for (;;) {
+    for (const nemesis::Role& role : run_.settings.cluster.roles) {
+      if (!std::ranges::all_of(role.after, is_ready) || !started.insert(role.name).second) continue;
+      if (Status begun = start_role(role); !begun) return begun;
+    }
+    if (awaited_.empty()) return {};
+    if (Status done = await_one_command(); !done || run_.ended()) return done;
+  }
+}
+
+Startup::Status Startup::start_role(const nemesis::Role& role) {
+  const std::vector<Host>& hosts = run_.environment.hosts.hosts();
+  if (role.nodes.empty()) {
+    repeat(run_.system.launch(run_.settings.cluster, hosts, 0).jobs.at(role.name), "does the job " + role.name).role =
+        role.name;
+  }
+  for (const std::string& node : role.nodes) {
+    const auto index = static_cast<size_t>(std::ranges::find(hosts, node, &Host::name) - hosts.begin());
+    if (Status started = start_node(index); !started) return started;
+    repeat_ready_command(index).role = role.name;
   }
   return {};
 }
 
 Startup::Status Startup::run() {
-  if (auto started = run_.settings.cluster.roles.empty() ? start_alike_nodes() : start_roles();
-      !started || run_.ended())
-    return started;
+  Status started = run_.settings.cluster.roles.empty() ? start_alike_nodes() : start_roles();
+  awaited_.clear();  // after an error, other roles are still awaited
+  if (!started || run_.ended()) return started;
   if (auto made = initialise(); !made || run_.ended()) return made;
   Status ready = await_ready();
   // If a crash has left a node unable to serve, the set-up is not at fault. The checker `recovery` decides.
@@ -132,7 +143,9 @@ std::vector<std::string> Startup::first_command(size_t node) {
 
 Startup::Status Startup::initialise() {
   const Launch first = run_.system.launch(run_.settings.cluster, run_.environment.hosts.hosts(), 0);
-  Status made = repeat_until_success(first.initialise, "initialises the cluster");
+  if (first.initialise.empty()) return {};
+  repeat(first.initialise, "initialises the cluster");
+  Status made = await_one_command();
   if (!made && !run_.ended()) {  // find out which nodes do not answer, because the failed command does not say
     run_.silent = run_.replicas.wait_for(Replicas::Need::kAnswering, run_.healed, run_.loop.now() + kLastLook,
                                          [this] { return run_.ended(); });
@@ -140,19 +153,12 @@ Startup::Status Startup::initialise() {
   return made;
 }
 
-Startup::Status Startup::await_command_of(size_t node) {
-  const std::vector<Host>& hosts = run_.environment.hosts.hosts();
-  Status ready = repeat_until_success(run_.system.launch(run_.settings.cluster, hosts, node).ready,
-                                      fmt::format("checks whether {} is ready", hosts[node].name));
-  if (!ready && failure_.empty()) run_.silent = {hosts[node].name};
-  return ready;
-}
-
 Startup::Status Startup::await_ready() {
   const std::vector<Host>& hosts = run_.environment.hosts.hosts();
   for (size_t i = 0; i < hosts.size(); ++i) {
     if (!run_.roster.has(hosts[i].name)) continue;
-    if (auto ready = await_command_of(i); !ready) return ready;
+    repeat_ready_command(i);
+    if (auto ready = await_one_command(); !ready) return ready;
   }
   const std::vector<std::string> silent = ping_until_ready();
   if (!failure_.empty()) return std::unexpected(failure_);
@@ -179,23 +185,55 @@ std::vector<std::string> Startup::ping_until_ready() {
   });
 }
 
-Startup::Status Startup::repeat_until_success(const std::vector<std::string>& argv, const std::string& purpose) {
-  if (argv.empty()) return {};
-  const Millis limit = run_.system.traits().starts_within;
-  std::optional<Status> result;
-  RepeatedCommand command(*run_.environment.io, argv, run_.loop.now() + limit,
-                          [&result](const Status& status) { result = status; });
-  // A host without power closes no connection, so the command would wait for its answer for ever.
+Startup::Awaited& Startup::repeat(const std::vector<std::string>& argv, std::string purpose) {
+  Awaited& awaited = awaited_.emplace_back(std::move(purpose));
+  if (argv.empty()) {
+    awaited.result = Status();
+  } else {
+    awaited.command.emplace(*run_.environment.io, argv, run_.loop.now() + run_.system.traits().starts_within,
+                            [&awaited](const Status& status) { awaited.result = status; });
+  }
+  return awaited;
+}
+
+Startup::Awaited& Startup::repeat_ready_command(size_t node) {
+  const std::vector<Host>& hosts = run_.environment.hosts.hosts();
+  Awaited& awaited = repeat(run_.system.launch(run_.settings.cluster, hosts, node).ready,
+                            fmt::format("checks whether {} is ready", hosts[node].name));
+  awaited.node = hosts[node].name;
+  return awaited;
+}
+
+// Waits until one of `awaited_` has a result, and removes it. If the run ends first, it removes all.
+Startup::Status Startup::await_one_command() {
+  const auto finished = [this] {
+    return std::ranges::find_if(awaited_, [](const Awaited& each) { return each.result.has_value(); });
+  };
+  // A host without power closes no connection, so a command would wait for its answer for ever.
   bool has_crashed = run_.killed_at_start;
-  run_.loop.run_until([&] {
-    if (run_.killed_at_start && !std::exchange(has_crashed, true)) command.start_over();
-    return result || run_.ended();
+  if (finished() == awaited_.end()) {
+    run_.loop.run_until([&] {
+      if (run_.killed_at_start && !std::exchange(has_crashed, true)) {
+        for (Awaited& each : awaited_) {
+          if (each.command) each.command->start_over();
+        }
+      }
+      return finished() != awaited_.end() || run_.ended();
+    });
+  }
+  if (run_.ended() || !failure_.empty()) {
+    awaited_.clear();
+    return failure_.empty() ? Status() : std::unexpected(failure_);
+  }
+  const auto awaited = finished();
+  Status result = awaited->result->transform_error([&](const std::string& error) {
+    return fmt::format("the command that {} did not succeed within {}: {}", awaited->purpose,
+                       to_flag(run_.system.traits().starts_within), error);
   });
-  if (!failure_.empty()) return std::unexpected(failure_);
-  if (run_.ended() || *result) return {};
-  command_failed_ = true;
-  return std::unexpected(
-      fmt::format("the command that {} did not succeed within {}: {}", purpose, to_flag(limit), result->error()));
+  if (!result) command_failed_ = true;
+  if (!result && !awaited->node.empty()) run_.silent = {awaited->node};
+  awaited_.erase(awaited);
+  return result;
 }
 
 }  // namespace harness

@@ -2,9 +2,12 @@
 #pragma once
 
 #include <expected>
+#include <list>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "harness/run/base/repeated_command.h"
 #include "harness/run/context.h"
 
 namespace harness {
@@ -25,22 +28,33 @@ class Startup {
   bool command_failed() const { return command_failed_; }  // a command such as [ready] of a target file timed out
 
  private:
+  // A command of the target file that is repeated until it succeeds.
+  struct Awaited {
+    std::string purpose;
+    std::string node = {}, role = {};  // that it is about, if any
+    std::optional<Status> result = {};
+    std::optional<RepeatedCommand> command = {};
+  };
+
   Status start_alike_nodes();
   Status start_roles();
+  Status start_role(const nemesis::Role& role);
   Status start_node(size_t node);
   Status start_process(const std::string& name, const std::vector<std::string>& command);
   std::vector<std::string> first_command(size_t node);
   Status initialise();
-  Status await_command_of(size_t node);  // its Launch::ready
   Status await_ready();
   void await_service();
   std::vector<std::string> ping_until_ready();
-  Status repeat_until_success(const std::vector<std::string>& argv, const std::string& purpose);
+  Awaited& repeat(const std::vector<std::string>& argv, std::string purpose);
+  Awaited& repeat_ready_command(size_t node);
+  Status await_one_command();
 
   RunContext& run_;
   bool done_ = false;
   bool command_failed_ = false;
   std::string failure_;
+  std::list<Awaited> awaited_;
 };
 
 }  // namespace harness

@@ -167,6 +167,11 @@ Traits traits_of(const TargetFile& target) {
   return traits;
 }
 
+// True if the node's command `ready` runs in its image.
+bool is_asked_in_image(const SingleNode& node, const TargetFile& target) {
+  return target.settings.roles.empty() ? target.ready_in_image : node.has_image();
+}
+
 class ProgramTarget : public System {
  public:
   ProgramTarget(TargetFile target, TargetImages images, std::map<std::string, Words> become)
@@ -179,29 +184,28 @@ class ProgramTarget : public System {
     const bool is_newcomer = index >= known.peers.size() && !target_.newcomer.empty();
     const auto filled = [&known](const Words& words) { return *fill_in(words, known); };
     // The node itself, and the commands that run in its image, may see its folders under other paths.
-    const Placeholders of_node = images_.runs_nodes() ? images_.inside(known, hosts[index].name) : known;
-    const auto for_node = [&of_node](const Words& words) { return *fill_in(words, of_node); };
     const SingleNode own = target_.settings_of(hosts[index].name);
+    const Placeholders of_node = own.has_image() ? images_.inside(known, hosts[index].name) : known;
+    const auto for_node = [&of_node](const Words& words) { return *fill_in(words, of_node); };
     const auto as_node = [&](const Words& words) {
-      if (images_.runs_nodes()) return images_.node(hosts[index], for_node(words), for_node(own.environment));
-      return on_host(for_node(words), for_node(own.environment), own.user);
+      if (own.has_image()) return images_.node(hosts[index], for_node(words), for_node(own.environment));
+      return on_host(for_node(words), for_node(own.environment), own);
     };
     const auto as_command = [&](const Words& words, bool in_image) {
       return in_image ? images_.command_on(hosts[index], for_node(words), for_node(own.environment)) : filled(words);
     };
     Launch launch{.node = as_node(is_newcomer ? target_.newcomer : own.command),
-                  .sidecar = on_host(filled(target_.sidecar), filled(own.environment)),
-                  .ready = as_command(own.ready, target_.ready_in_image),
+                  .sidecar = on_host(filled(target_.sidecar), filled(own.environment), own),
+                  .ready = as_command(own.ready, is_asked_in_image(own, target_)),
                   .initialise = as_command(target_.initialise, target_.initialise_in_image),
                   .is_leader = filled(target_.leader),
                   .join = filled(target_.join),
                   .leave = filled(target_.leave),
                   .old_node = target_.old_node.empty() ? Words() : as_node(target_.old_node),
-                  .integrity = on_host(filled(target_.integrity), filled(own.environment)),
+                  .integrity = on_host(filled(target_.integrity), filled(own.environment), own),
                   .rules = filled(target_.rules)};
     for (const nemesis::Role& role : settings.roles) {
-      const SingleNode job = target_.settings_of(role.name);
-      if (role.nodes.empty()) launch.jobs[role.name] = on_host(filled(job.command), filled(job.environment), job.user);
+      if (role.nodes.empty()) launch.jobs[role.name] = command_of_job(role.name, hosts[index], known);
     }
     for (const auto& [name, fault] : target_.faults) {
       Words restart = for_node(fault.restart_with);
@@ -266,10 +270,17 @@ class ProgramTarget : public System {
   }
   DataType first_data() const { return workloads::data_of(target_.workloads.front()); }
 
-  // Extends the command so that it runs with `environment`, and as the user that the target file names.
-  Words on_host(const Words& command, const Words& environment, const std::string& role_user = "") const {
+  Words command_of_job(const std::string& role, const Host& any, const Placeholders& outside) const {
+    const SingleNode job = target_.settings_of(role);
+    const Placeholders known = job.has_image() ? images_.inside(outside) : outside;
+    const Words command = *fill_in(job.command, known), environment = *fill_in(job.environment, known);
+    return job.has_image() ? images_.job(any, role, command, environment) : on_host(command, environment, job);
+  }
+
+  // Extends the command so that it runs with `environment`, and as the user of `node`, unless that is an image's.
+  Words on_host(const Words& command, const Words& environment, const SingleNode& node) const {
     if (command.empty()) return {};
-    Words words = become_.at(role_user);
+    Words words = node.has_image() ? Words() : become_.at(node.user);
     if (!environment.empty()) words.emplace_back("/usr/bin/env");
     words.insert(words.end(), environment.begin(), environment.end());
     words.insert(words.end(), command.begin(), command.end());
@@ -278,11 +289,14 @@ class ProgramTarget : public System {
 
   const TargetFile target_;
   const TargetImages images_;
-  const std::map<std::string, Words> become_;  // for the user of each role, and under "" for that of the whole file
+  const std::map<std::string, Words> become_;  // by user
 };
 
 // True if the program of this field, such as "ready.command", is that of an image.
 bool runs_in_image(const std::string& field, const TargetFile& target) {
+  for (const SingleNode& own : target.single_nodes | std::views::values) {
+    if (own.has_image() && field.starts_with(own.section + ".")) return true;  // only that of a role names its own
+  }
   if (field == "client.command") return !target.client_image.source.empty();
   if (field == "initialise.command") return target.initialise_in_image;
   if (field == "ready.command" || field.ends_with(".ready")) return target.ready_in_image;
@@ -343,13 +357,18 @@ std::expected<std::unique_ptr<System>, std::string> make_program_target(const st
   }
   auto images = TargetImages::load(*target);
   if (!images) return bad(images.error().field, images.error().why);
-  auto become = become_user(images->runs_nodes() ? "" : target->user);
-  if (!become) return bad("user", become.error());
-  std::map<std::string, Words> users = {{"", *become}};
-  for (const SingleNode& own : target->single_nodes | std::views::values) {
-    become = become_user(own.user);
-    if (!become) return bad(own.section + ".user", become.error());
+  std::map<std::string, Words> users = {{"", {}}};
+  for (const std::string& name : target->program_names()) {
+    const SingleNode own = target->settings_of(name);
+    if (own.has_image() || users.contains(own.user)) continue;
+    const auto become = become_user(own.user);
+    if (!become) return bad(target->user.empty() ? own.section + ".user" : "user", become.error());
     users.emplace(own.user, *become);
+  }
+  for (nemesis::Role& role : target->settings.roles) {
+    if (role.nodes.empty()) continue;
+    const SingleNode own = target->settings_of(role.nodes.front());
+    role.has_files = own.has_image() ? images->has_data(role.nodes.front()) : own.mentions("{data}");
   }
   return std::make_unique<ProgramTarget>(std::move(*target), std::move(*images), std::move(users));
 }

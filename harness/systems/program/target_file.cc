@@ -12,6 +12,7 @@
 #include "harness/base/command.h"
 #include "harness/systems/definite_errors.h"
 #include "harness/systems/program/replaced.h"
+#include "harness/systems/program/target_containers.h"
 #include "harness/systems/program/target_fields.h"
 #include "harness/systems/program/target_roles.h"
 #include "harness/systems/store_rules.h"
@@ -188,79 +189,13 @@ std::string read_environment(Fields& fields, TargetFile& target) {
   return read_variables(fields, target.environment, target);
 }
 
-void refuse_without_image(Fields& fields, const TargetImage& image, std::string_view section,
-                          std::initializer_list<std::string_view> names) {
-  for (const std::string_view name : names) {
-    if (image.source.empty() && fields.has(name))
-      fields.refuse(name, fmt::format("this field applies only if [{}] names an image", section));
-  }
-}
-
-void read_image(Fields& fields, std::string_view section, TargetImage& image, TargetFile& target) {
-  fields.text("image", image.source);
-  if (fields.has("image")) target.lines[fields.full_name("image")] = fields.line_of("image");
-  if (fields.has("image") && image.source.empty()) fields.refuse("image", "expected the name or the path of an image");
-  fields.may_have("entrypoint");
-  if (fields.has("entrypoint")) fields.codes("entrypoint", image.entry_point.emplace());
-  refuse_without_image(fields, image, section, {"entrypoint"});
-}
-
 // Reads [ready] or [initialise].
 template <Words TargetFile::*command, bool TargetFile::*in_image>
 std::string read_start_command(Fields& fields, TargetFile& target) {
   fields.boolean("in_image", target.*in_image);
   if (target.*in_image) target.lines[fields.full_name("in_image")] = fields.line_of("in_image");
-  refuse_without_image(fields, target.node_image, "node", {"in_image"});
+  refuse_without_image(fields, target.node_image, {"in_image"});
   return read_command<command>(fields, target);
-}
-
-// Reads the fields that [node] and the section of one node have in common.
-std::string read_container(Fields& fields, ContainerSettings& container, TargetFile& target) {
-  constexpr char kAbsolute[] = "expected an absolute path in the image, such as \"/data\"";
-  if (fields.table()["data"].is_array() || !fields.has("data")) {
-    fields.words("data", container.data);
-  } else {
-    fields.text("data", container.data.emplace_back());
-  }
-  for (const std::string& path : container.data) {
-    if (!path.starts_with('/')) fields.refuse("data", kAbsolute);
-  }
-  fields.number("port", 1, UINT16_MAX, container.port);
-  fields.text("workdir", container.working_directory);
-  if (fields.has("workdir") && !container.working_directory.starts_with('/')) fields.refuse("workdir", kAbsolute);
-  const toml::table* section = fields.section("mounts");
-  refuse_without_image(fields, target.node_image, "node", {"data", "port", "workdir", "mounts"});
-  if (section == nullptr || !fields.error_so_far().empty()) return fields.error_so_far();
-  Fields mounts(*section, fields.full_name("mounts."));
-  for (const auto& [path, value] : *section) {
-    std::string given;
-    mounts.text(path.str(), given);
-    if (!path.str().starts_with('/'))
-      mounts.refuse(path.str(), R"(expected "PATH IN THE IMAGE" = "PATH ON THIS MACHINE")");
-    std::error_code error;
-    const fs::path source = canonical(target.file.parent_path() / given, error);
-    if (error || given.empty()) mounts.refuse(path.str(), fmt::format("there is no file or folder \"{}\"", given));
-    container.mounts[std::string(path.str())] = source;
-  }
-  return mounts.error();
-}
-
-void check_host_name(Fields& fields, std::string_view field, const std::string& name) {
-  constexpr size_t kMaxLength = 64;
-  if (!is_plain_name(replaced(name, ".", "-")) || name.size() > kMaxLength)
-    fields.refuse(field, fmt::format("\"{}\" is not a host name of up to 64 letters, digits, -, _ and dots", name));
-}
-
-// Nodes may share an alias, as the replicas of a service do. But a host name belongs to one node.
-void refuse_shared_host_names(Fields& fields, const TargetFile& target) {
-  for (int number = 1; number <= target.nodes; ++number) {
-    const std::string owner = fmt::format("n{}", number), own = target.settings_of(owner).host_name;
-    const std::string& name = own.empty() ? owner : own;
-    for (const auto& [other, theirs] : target.single_nodes) {
-      if (other != owner && (name == theirs.host_name || std::ranges::count(theirs.aliases, name) > 0))
-        fields.refuse(other, fmt::format("{} is already a name of {}: give that node another hostname", name, owner));
-    }
-  }
 }
 
 std::string read_single_node(const std::string& name, const toml::table& section, TargetFile& target) {
@@ -269,14 +204,10 @@ std::string read_single_node(const std::string& name, const toml::table& section
   Fields fields(section, node.section + ".");
   read_words(fields, "command", node.command, target);
   read_words(fields, "ready", node.ready, target);
-  fields.text("hostname", node.host_name);
-  fields.words("aliases", node.aliases);
-  fields.may_have("entrypoint");
-  if (fields.has("entrypoint")) fields.codes("entrypoint", node.entry_point.emplace());
-  refuse_without_image(fields, target.node_image, "node", {"hostname", "aliases", "entrypoint"});
-  if (fields.has("hostname")) check_host_name(fields, "hostname", node.host_name);
-  for (const std::string& alias : node.aliases) check_host_name(fields, "aliases", alias);
-  if (std::string error = read_container(fields, node.container, target); !error.empty()) return error;
+  read_host_names(fields, target.node_image, node);
+  read_entry_point(fields, target.node_image, node.image.entry_point);
+  if (std::string error = read_container(fields, target.node_image, node.container, target); !error.empty())
+    return error;
   const toml::table* environment = fields.section("environment");
   if (std::string error = fields.error(); !error.empty() || environment == nullptr) return error;
   Fields variables(*environment, fields.full_name("environment."));
@@ -285,8 +216,9 @@ std::string read_single_node(const std::string& name, const toml::table& section
 
 std::string read_node(Fields& fields, TargetFile& target) {
   read_words(fields, "command", target.node, target);
-  read_image(fields, "node", target.node_image, target);
-  if (std::string error = read_container(fields, target.container, target); !error.empty()) return error;
+  read_image(fields, target.node_image, target);
+  if (std::string error = read_container(fields, target.node_image, target.container, target); !error.empty())
+    return error;
   for (const auto& [key, value] : fields.table()) {
     const std::string name(key.str());
     const int number = std::atoi(name.substr(std::min<size_t>(1, name.size()), 3).c_str());
@@ -366,7 +298,7 @@ void read_errors(Fields& client, std::string_view field, Requests::Protocol prot
 std::string read_client(Fields& client, TargetFile& target) {
   for (const std::string& workload : target.workloads) client.may_have(name_of(workloads::data_of(workload)));
   read_words(client, "command", target.client, target);
-  read_image(client, "client", target.client_image, target);
+  read_image(client, target.client_image, target);
   std::string protocol;
   client.one_of("protocol", {"http", "redis"}, protocol);
   if (!protocol.empty() && !target.client_image.source.empty())
@@ -640,12 +572,37 @@ std::string read(const toml::table& table, TargetFile& target) {
 
 }  // namespace
 
+bool SingleNode::mentions(std::string_view placeholder) const {
+  const auto has_it = [placeholder](const std::string& word) { return word.contains(placeholder); };
+  return std::ranges::any_of(command, has_it) || std::ranges::any_of(environment, has_it);
+}
+
+Words TargetFile::node_names() const {
+  Words names;
+  for (const nemesis::Role& role : settings.roles) names.append_range(role.nodes);
+  for (int number = 1; settings.roles.empty() && number <= nodes; ++number) names.push_back(fmt::format("n{}", number));
+  return names;
+}
+
+Words TargetFile::program_names() const {
+  Words names = node_names();
+  for (const nemesis::Role& role : settings.roles) {
+    if (role.nodes.empty()) names.push_back(role.name);
+  }
+  return names;
+}
+
 SingleNode TargetFile::settings_of(const std::string& node_name) const {
   SingleNode own = single_nodes.contains(node_name) ? single_nodes.at(node_name) : SingleNode();
   if (own.command.empty()) own.command = node;
   if (own.ready.empty()) own.ready = ready;
   own.environment.insert(own.environment.begin(), environment.begin(), environment.end());
-  if (!own.entry_point) own.entry_point = node_image.entry_point;
+  if (own.user.empty()) own.user = user;
+  if (!own.has_image()) {
+    own.image.source = node_image.source;
+    own.image.section = node_image.section;
+  }
+  if (!own.image.entry_point) own.image.entry_point = node_image.entry_point;
   if (own.container.data.empty()) own.container.data = container.data;
   if (own.container.port == 0) own.container.port = container.port;
   if (own.container.working_directory.empty()) own.container.working_directory = container.working_directory;

@@ -35,11 +35,12 @@ struct TargetPromise {
 struct TargetImage {
   std::string source;                                   // empty if they run on the machine
   std::optional<std::vector<std::string>> entry_point;  // replaces the image's own
+  std::string section;                                  // that may name it: "node", "client" or "role.db"
 };
 
-// How a node runs in its image: fields of [node], or of one node's section. Each field may be empty.
+// How a node runs in its image: fields of [node], of one node's section, or of its role. Each field may be empty.
 struct ContainerSettings {
-  std::vector<std::string> data;  // the folders of its disk; empty: the image's only volume
+  std::vector<std::string> data;  // the folders of its disk; empty: the image's volumes
   int port = 0;                   // 0: the image's only exposed port
   std::string working_directory;
   std::map<std::string, std::filesystem::path> mounts;  // files of the machine, by their path in the image
@@ -52,8 +53,11 @@ struct SingleNode {
   std::vector<std::string> command, ready, environment;
   std::string host_name;
   std::vector<std::string> aliases;  // further names of its host
-  std::optional<std::vector<std::string>> entry_point;
+  TargetImage image;
   ContainerSettings container;
+
+  bool has_image() const { return !image.source.empty(); }
+  bool mentions(std::string_view placeholder) const;  // in its command or environment
 };
 
 struct TargetFile {
@@ -98,13 +102,15 @@ struct TargetFile {
   std::vector<std::string> log_findings;          // a log line that contains one of these texts is a violation
   std::vector<std::filesystem::path> may_change;  // what nodes may remove and overwrite besides {data}
   Requests requests;                              // request templates, for a store that speaks HTTP or Redis' protocol
-  TargetImage node_image, client_image;
+  TargetImage node_image = {.source = {}, .entry_point = {}, .section = "node"}, client_image;
   ContainerSettings container;
   bool ready_in_image = false, initialise_in_image = false;
   std::map<std::string, SingleNode> single_nodes;  // by name; a job has that of its role
   // The line number of each field of the file, such as "user" or "node.command", for error messages.
   std::map<std::string, int> lines;
 
+  std::vector<std::string> node_names() const;
+  std::vector<std::string> program_names() const;              // the nodes, and then the jobs
   SingleNode settings_of(const std::string& node_name) const;  // the node's own, completed with those of all nodes
 };
 

@@ -13,15 +13,6 @@ namespace {
 
 constexpr char kUsualPath[] = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-// As in Docker, the image's command belongs to its own entry point.
-std::vector<std::string> after_entry_point(const Image& image, const std::optional<std::vector<std::string>>& other,
-                                           const std::vector<std::string>& command) {
-  std::vector<std::string> words = other.value_or(image.entry_point);
-  const std::vector<std::string>& rest = command.empty() && !other ? image.command : command;
-  words.insert(words.end(), rest.begin(), rest.end());
-  return words;
-}
-
 // Returns why the program cannot be started, or "". What depends on placeholders is only found out by the run.
 std::string why_not_in_image(const std::filesystem::path& root, const ImageLaunch& launch) {
   if (launch.program.empty()) return "the image has no command of its own, so give one: command = [\"…\"]";
@@ -44,68 +35,88 @@ std::string why_not_in_image(const std::filesystem::path& root, const ImageLaunc
   return fmt::format("the image has no program {}; a file beside the target file is {{folder}}/NAME", name);
 }
 
-bool is_told_its_port(const TargetFile& target) {
-  std::string text = fmt::format("{} {}", fmt::join(target.node, " "), fmt::join(target.environment, " "));
-  for (const auto& [name, own] : target.single_nodes)
-    text += fmt::format(" {} {}", fmt::join(own.command, " "), fmt::join(own.environment, " "));
-  return text.find("{port}") != std::string::npos;
+std::string resolved_in(const Image& image, const std::string& path) {
+  return ("/" / in_image(image.root, path).lexically_relative(image.root)).lexically_normal().string();
+}
+
+bool needs_known_port(const TargetFile& target, const std::string& node) {
+  const auto is_told_its_port = [&target](const std::string& each) {
+    return target.settings_of(each).mentions("{port}");
+  };
+  const nemesis::Role* role = nemesis::role_of(target.settings.roles, node);
+  if (role != nullptr) return role->serves_clients && !is_told_its_port(node);
+  return !is_told_its_port("") && std::ranges::none_of(target.node_names(), is_told_its_port);
+}
+
+std::vector<std::string> programs_with_image(const TargetFile& target) {
+  std::vector<std::string> names = target.program_names();
+  std::erase_if(names, [&target](const std::string& name) { return !target.settings_of(name).has_image(); });
+  return names;
+}
+
+SingleNode client_program(const TargetFile& target) {
+  SingleNode program;
+  program.image = target.client_image;
+  return program;
 }
 
 }  // namespace
 
-std::expected<TargetImages::Loaded, FieldError> TargetImages::load_one(const TargetFile& target,
-                                                                       const std::string& section,
-                                                                       const TargetImage& named) {
-  auto image = load_image(named.source, target.file.parent_path());
-  if (!image) return std::unexpected(FieldError{section + ".image", image.error()});
-  const bool file_names_user = section == "node" && !target.user.empty();
-  const auto user = find_image_user(image->root, file_names_user ? target.user : image->user);
-  if (!user) return std::unexpected(FieldError{file_names_user ? "user" : section + ".image", user.error()});
-  return Loaded{std::move(*image), *user};
+std::optional<FieldError> TargetImages::load_one(const TargetImage& named, const std::string& user,
+                                                 const std::string& user_field) {
+  if (named.source.empty() || loaded_.contains(named.section)) return std::nullopt;
+  auto image = load_image(named.source, target_.file.parent_path());
+  if (!image) return FieldError{named.section + ".image", image.error()};
+  const auto found = find_image_user(image->root, user.empty() ? image->user : user);
+  if (!found) return FieldError{user.empty() ? named.section + ".image" : user_field, found.error()};
+  loaded_.emplace(named.section, Loaded{std::move(*image), *found});
+  return std::nullopt;
 }
 
 std::expected<TargetImages, FieldError> TargetImages::load(const TargetFile& target) {
   TargetImages images;
   images.target_ = target;
-  if (!target.node_image.source.empty()) {
-    auto loaded = load_one(target, "node", target.node_image);
-    if (!loaded) return std::unexpected(loaded.error());
-    images.node_ = std::move(*loaded);
-    if (auto error = images.complete_setup()) return std::unexpected(*error);
+  for (const std::string& name : programs_with_image(target)) {
+    const SingleNode own = target.settings_of(name);
+    if (auto error = images.load_one(own.image, own.user, target.user.empty() ? own.section + ".user" : "user"))
+      return std::unexpected(*error);
   }
-  if (!target.client_image.source.empty()) {
-    auto loaded = load_one(target, "client", target.client_image);
-    if (!loaded) return std::unexpected(loaded.error());
-    images.client_ = std::move(*loaded);
-    images.setup_.of_clients = images.client_->image.root;
-  }
-  if (auto error = images.find_programs()) return std::unexpected(*error);
+  const auto error = images.load_one(target.client_image, "", "")
+                         .or_else([&images] { return images.complete_setup(); })
+                         .or_else([&images] { return images.find_programs(); });
+  if (error) return std::unexpected(*error);
   return images;
 }
 
+std::map<std::string, std::filesystem::path> TargetImages::mounts_of(const SingleNode& program) const {
+  std::map<std::string, std::filesystem::path> mounts;
+  for (const auto& [path, source] : program.container.mounts)
+    mounts[resolved_in(loaded_.at(program.image.section).image, path)] = source;
+  return mounts;
+}
+
 std::expected<ImageSetup::Node, std::string> TargetImages::setup_of(const std::string& node) const {
-  const Image& image = node_->image;
   const SingleNode own = target_.settings_of(node);
+  const Image& image = loaded_.at(own.image.section).image;
   const ContainerSettings& given = own.container;
-  if (given.data.empty() && image.volumes.size() != 1) {
+  const bool has_role = !target_.settings.roles.empty();  // it may then keep no files
+  if (given.data.empty() && (has_role ? image.volumes.empty() && own.mentions("{data}") : image.volumes.size() != 1)) {
     return std::unexpected(fmt::format(
         "the image declares {}, so say where the store keeps its files: data = \"/PATH\"",
         image.volumes.empty() ? "no volume" : fmt::format("the volumes {}", fmt::join(image.volumes, ", "))));
   }
-  const auto resolved = [&image](const std::string& path) {
-    return ("/" / in_image(image.root, path).lexically_relative(image.root)).lexically_normal().string();
-  };
-  ImageSetup::Node setup;
-  for (const auto& [path, source] : given.mounts) setup.mounts[resolved(path)] = source;
+  ImageSetup::Node setup{.image = image.root, .mounts = mounts_of(own)};
   for (const std::string& path : given.data.empty() ? image.volumes : given.data) {
-    if (setup.mounts.contains(resolved(path)))
+    const std::string folder = resolved_in(image, path);
+    if (setup.mounts.contains(folder) && has_role && given.data.empty()) continue;
+    if (setup.mounts.contains(folder))
       return std::unexpected(fmt::format("{} is a data folder, so remove it from mounts", path));
-    if (std::ranges::count(setup.data, resolved(path)) == 0) setup.data.push_back(resolved(path));
+    if (!std::ranges::contains(setup.data, folder)) setup.data.push_back(folder);
   }
   if (std::ranges::count(setup.data, "/") > 0 || setup.mounts.contains("/"))
     return std::unexpected(std::string("data and mounts must be folders in the image, and not its root"));
   setup.port = static_cast<uint16_t>(given.port == 0 && image.ports.size() == 1 ? image.ports.front() : given.port);
-  if (setup.port == 0 && !is_told_its_port(target_)) {
+  if (setup.port == 0 && needs_known_port(target_, node)) {
     return std::unexpected(
         fmt::format("the image exposes {}, so say where clients connect: port = NUMBER",
                     image.ports.empty() ? "no port" : fmt::format("the ports {}", fmt::join(image.ports, ", "))));
@@ -117,87 +128,99 @@ std::expected<ImageSetup::Node, std::string> TargetImages::setup_of(const std::s
 }
 
 std::optional<FieldError> TargetImages::complete_setup() {
-  setup_.of_nodes = node_->image.root;
-  for (int number = 1; number <= target_.nodes; ++number) {
-    const std::string node = fmt::format("n{}", number);
-    auto setup = setup_of(node);
-    if (!setup) return FieldError{"node.image", setup.error()};
-    if (target_.single_nodes.contains(node)) setup_.nodes[node] = std::move(*setup);
+  if (runs_clients()) setup_.hostless[kPlaceOfClients] = loaded_.at("client").image.root;
+  for (const std::string& name : programs_with_image(target_)) {
+    const std::string section = target_.settings_of(name).image.section;
+    const Loaded& loaded = loaded_.at(section);
+    if (loaded.user.id == 0 && !has_other_users()) {
+      setup_.advice = fmt::format(
+          "\nWithout root, an image can neither change owners nor switch to another user. If its entry point tries "
+          "that, start it as that user, with user = \"NAME\" {}, or run the harness as root",
+          target_.settings.roles.empty() ? "at the top of the target file" : "in its role");
+    }
+    if (!std::ranges::contains(target_.node_names(), name)) {
+      setup_.hostless[name] = loaded.image.root;
+      continue;
+    }
+    auto setup = setup_of(name);
+    if (!setup) return FieldError{section + ".image", setup.error()};
+    if (target_.single_nodes.contains(name)) setup_.nodes[name] = std::move(*setup);
   }
   // If [node] alone is incomplete, the further nodes of --nodes are like the first.
-  setup_.other_nodes = setup_of("").value_or(setup_.node("n1"));
+  if (loaded_.contains("node")) setup_.other_nodes = setup_of("").value_or(setup_.node("n1"));
   setup_.other_nodes.names.clear();
-  if (node_->user.id == 0 && !has_other_users()) {
-    setup_.advice =
-        "\nWithout root, an image can neither change owners nor switch to another user. If its entry point tries that, "
-        "start it as that user, with user = \"NAME\" at the top of the target file, or run the harness as root";
-  }
   return std::nullopt;
 }
 
 std::optional<FieldError> TargetImages::find_programs() const {
   std::optional<FieldError> first;
-  const auto find = [&](const std::string& field, const Loaded& loaded, const ImageLaunch& launch) {
-    if (const std::string why = why_not_in_image(loaded.image.root, launch); !why.empty() && !first)
-      first = {field, why};
+  const auto find = [&](const std::string& field, const SingleNode& program, const Words& command) {
+    const std::string why = why_not_in_image(loaded_.at(program.image.section).image.root,
+                                             launch_of(program, command, program.environment));
+    if (!why.empty() && !first) first = {field, why};
   };
-  if (client_) {
-    find("client.image", *client_,
-         launch_in(*client_, after_entry_point(client_->image, target_.client_image.entry_point, target_.client)));
-  }
-  for (int number = 1; node_ && number <= target_.nodes; ++number) {
-    Host host;
-    host.name = fmt::format("n{}", number);
-    const SingleNode own = target_.settings_of(host.name);
-    const auto on_host = [&](const Words& command) { return launch_on(host, command, own.environment); };
-    find("node.image", *node_, on_host(after_entry_point(node_->image, own.entry_point, own.command)));
-    if (target_.ready_in_image && !own.ready.empty()) find("ready.in_image", *node_, on_host(own.ready));
-    if (number == 1 && target_.initialise_in_image && !target_.initialise.empty())
-      find("initialise.in_image", *node_, on_host(target_.initialise));
+  if (const SingleNode client = client_program(target_); runs_clients())
+    find("client.image", client, start_command(client, target_.client));
+  for (const std::string& name : programs_with_image(target_)) {
+    const SingleNode own = target_.settings_of(name);
+    find(own.image.section + ".image", own, start_command(own, own.command));
+    if (target_.ready_in_image && !own.ready.empty()) find("ready.in_image", own, own.ready);
+    if (!target_.settings.roles.empty() && !own.ready.empty()) find(own.section + ".ready", own, own.ready);
+    if (name == "n1" && target_.initialise_in_image && !target_.initialise.empty())
+      find("initialise.in_image", own, target_.initialise);
   }
   return first;
 }
 
 std::shared_ptr<const ImageSetup> TargetImages::setup() const {
-  return node_ || client_ ? std::make_shared<ImageSetup>(setup_) : nullptr;
+  return loaded_.empty() ? nullptr : std::make_shared<ImageSetup>(setup_);
 }
 
 Placeholders TargetImages::inside(Placeholders known, const std::string& node) const {
   for (auto& [name, value] : known.values) {
-    if (name == "data") value = setup_.node(node).data.front();
+    if (name == "data" && has_data(node)) value = setup_.node(node).data.front();
     if (name == "folder") value = kFolderInImage;
   }
   return known;
 }
 
-ImageLaunch TargetImages::launch_in(const Loaded& loaded, const Words& command) const {
+// As in Docker, the image's command belongs to its own entry point.
+TargetImages::Words TargetImages::start_command(const SingleNode& program, const Words& command) const {
+  const Image& image = loaded_.at(program.image.section).image;
+  Words words = program.image.entry_point.value_or(image.entry_point);
+  words.append_range(command.empty() && !program.image.entry_point ? image.command : command);
+  return words;
+}
+
+ImageLaunch TargetImages::launch_of(const SingleNode& program, const Words& command, const Words& environment) const {
+  const Loaded& loaded = loaded_.at(program.image.section);
+  const std::string& directory = program.container.working_directory;
   ImageLaunch launch;
   launch.folder = target_.file.parent_path();
+  launch.mounts = mounts_of(program);
   launch.user = loaded.user;
-  launch.working_directory = loaded.image.working_directory;
+  launch.working_directory = directory.empty() ? loaded.image.working_directory : directory;
   launch.environment = {kUsualPath, "HOME=" + loaded.user.home};
-  launch.environment.insert(launch.environment.end(), loaded.image.environment.begin(), loaded.image.environment.end());
+  launch.environment.append_range(loaded.image.environment);
+  launch.environment.append_range(environment);
   launch.program = command;
   return launch;
 }
 
 ImageLaunch TargetImages::launch_on(const Host& host, const Words& command, const Words& environment) const {
-  ImageLaunch launch = launch_in(*node_, command);
+  const ImageSetup::Node own = setup_.node(host.name);
+  Words variables = {"HOSTNAME=" + own.names.front()};
+  variables.append_range(environment);
+  ImageLaunch launch = launch_of(target_.settings_of(host.name), command, variables);
   launch.place = place_of(host, host.name);
   launch.data = host.directory;
-  const ImageSetup::Node own = setup_.node(host.name);
   launch.data_in_image = own.data;
   launch.mounts = own.mounts;
-  if (std::string given = target_.settings_of(host.name).container.working_directory; !given.empty())
-    launch.working_directory = std::move(given);
-  launch.environment.push_back("HOSTNAME=" + own.names.front());
-  launch.environment.insert(launch.environment.end(), environment.begin(), environment.end());
   return launch;
 }
 
 TargetImages::Words TargetImages::node(const Host& host, const Words& command, const Words& environment) const {
-  const Words program = after_entry_point(node_->image, target_.settings_of(host.name).entry_point, command);
-  return launch_on(host, program, environment).command_line();
+  return launch_on(host, start_command(target_.settings_of(host.name), command), environment).command_line();
 }
 
 TargetImages::Words TargetImages::command_on(const Host& host, const Words& command, const Words& environment) const {
@@ -208,9 +231,17 @@ TargetImages::Words TargetImages::command_on(const Host& host, const Words& comm
 }
 
 TargetImages::Words TargetImages::client(const Host& any, const Words& command) const {
-  ImageLaunch launch =
-      launch_in(*client_, after_entry_point(client_->image, target_.client_image.entry_point, command));
+  const SingleNode program = client_program(target_);
+  ImageLaunch launch = launch_of(program, start_command(program, command), {});
   launch.place = place_of(any, kPlaceOfClients);
+  return launch.command_line();
+}
+
+TargetImages::Words TargetImages::job(const Host& any, const std::string& role, const Words& command,
+                                      const Words& environment) const {
+  const SingleNode program = target_.settings_of(role);
+  ImageLaunch launch = launch_of(program, start_command(program, command), environment);
+  launch.place = place_of(any, role);
   return launch.command_line();
 }
 

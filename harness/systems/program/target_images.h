@@ -3,6 +3,7 @@
 #pragma once
 
 #include <expected>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -26,32 +27,34 @@ class TargetImages {
   // Unpacks the images that `target` names, if it names any.
   static std::expected<TargetImages, FieldError> load(const TargetFile& target);
 
-  bool runs_nodes() const { return node_.has_value(); }
-  bool runs_clients() const { return client_.has_value(); }
+  bool runs_clients() const { return loaded_.contains("client"); }
+  bool has_data(const std::string& node) const { return !setup_.node(node).data.empty(); }
   std::shared_ptr<const ImageSetup> setup() const;  // null without images
 
   // Returns `known` with the folders as programs inside an image see them. {data} is the first data folder of `node`.
   Placeholders inside(Placeholders known, const std::string& node = "") const;
   // Each returns a command line for the harness to start. The placeholders of its arguments are already filled in.
-  // The command of a node or client follows the entry point; if it is empty, the image's own does.
+  // The command of a node, client or job follows the entry point; if it is empty, the image's own does.
   Words node(const Host& host, const Words& command, const Words& environment) const;
   Words command_on(const Host& host, const Words& command, const Words& environment) const;
   Words client(const Host& any, const Words& command) const;
+  Words job(const Host& any, const std::string& role, const Words& command, const Words& environment) const;
 
  private:
   struct Loaded {
     Image image;
     ImageUser user;
   };
-  static std::expected<Loaded, FieldError> load_one(const TargetFile& target, const std::string& section,
-                                                    const TargetImage& named);
-  ImageLaunch launch_in(const Loaded& loaded, const Words& command) const;
+  std::optional<FieldError> load_one(const TargetImage& named, const std::string& user, const std::string& user_field);
+  ImageLaunch launch_of(const SingleNode& program, const Words& command, const Words& environment) const;
   ImageLaunch launch_on(const Host& host, const Words& command, const Words& environment) const;
+  Words start_command(const SingleNode& program, const Words& command) const;
+  std::map<std::string, std::filesystem::path> mounts_of(const SingleNode& program) const;
   std::expected<ImageSetup::Node, std::string> setup_of(const std::string& node) const;
   std::optional<FieldError> complete_setup();
   std::optional<FieldError> find_programs() const;
 
-  std::optional<Loaded> node_, client_;
+  std::map<std::string, Loaded> loaded_;  // by TargetImage::section
   ImageSetup setup_;
   TargetFile target_;
 };

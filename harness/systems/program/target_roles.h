@@ -8,6 +8,9 @@
 
 namespace harness {
 
+inline constexpr size_t kMaxRoleName = 20;
+std::string mistake_in_role_name(const std::string& name);  // "" if a role may have it
+
 // `roles` has the table `role`. Returns the first error, or "".
 std::string read_roles(Fields& roles, TargetFile& target);
 // Refuses the fields and sections of `top` that treat all nodes alike.

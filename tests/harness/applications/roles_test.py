@@ -1,6 +1,8 @@
 """The roles of a target file: how they start, which faults they get, and what findings are called."""
 
+import json
 import re
+import sys
 
 import pytest
 
@@ -26,6 +28,18 @@ def test_roles_start_in_order_and_only_one_serves_clients(harness, folder, world
     assert {each["node"] for each in records(harness, "order") + records(harness, "read")} == {"api1", "api2"}
     assert {"api1.log", "api2.log", "db.log", "worker.log"} <= {log.name for log in (harness.latest / "nodes").iterdir()}
     harness("check store/latest")
+
+
+def test_roles_may_need_each_other_to_get_ready(harness, folder):
+    """The cache is ready only after a job that needs the database. Its name comes before theirs."""
+    asks = "import socket, sys; s = socket.create_connection(('db', 7000)); s.send(b'[\"schema\"]'); sys.exit(s.recv(9) == b'[]')"
+    write_application(folder, db=f'[role.cache]\ncommand = ["sleep", "99"]\nready = {json.dumps([sys.executable, "-Sc", asks])}')
+    replay(harness, order(0, "a"))
+
+
+def test_a_role_that_exits_at_the_start_gets_advice(harness, folder):
+    write_application(folder, db='[role.seed]\ncommand = ["true"]')
+    assert "If it is meant to end, set job = true" in replay(harness, order(0, "a"), expect=255).text
 
 
 def test_target_check_tries_the_rules(harness, folder):
@@ -82,7 +96,7 @@ def test_a_known_bug_of_one_role_hides_none_of_another(harness, folder):
     ({"db": 'after = ["cache"]'}, "role.db: after: there is no role cache"),
     ({"db": 'user = "nobody-at-all"'}, "role.db.user: there is no user nobody-at-all"),
     ({"db": 'ready = ["no-such-program"]'}, "role.db.ready: no-such-program is not on PATH"),
-    ({"db": 'image = "postgres"'}, "a role cannot run from an image"),
+    ({"db": 'port = 5432'}, "role.db.port: this field applies only if [role.db] names an image"),
     ({"db": "job = true\nnodes = 2"}, "role.db.nodes: this field does not apply to a job"),
     ({"db": "nodes = 50"}, "the roles have 53 nodes in all, but at most 50 are possible"),
     ({"db": '[role.api1]\ncommand = ["true"]'}, "[role.api] and [role.api1] both have a node api1"),
