@@ -13,6 +13,7 @@ cold_sources(nemesis
   episodes/tables.cc
   faults/bad_storage.cc
   faults/clock.cc
+  faults/connections.cc
   faults/custom.cc
   faults/cut_clients.cc
   faults/damaged_files.cc

@@ -4,6 +4,7 @@
 #include <cctype>
 #include <utility>
 
+#include "nemesis/connections.h"
 #include "nemesis/partitions.h"
 
 namespace nemesis {
@@ -117,6 +118,8 @@ std::vector<Action> make_actions() {
       {.id = Id::kResetConnections, .name = "reset-connections", .operands = Operands::kNodes},
       intercepts(Id::kLoseMessages, "lose-messages"),
       intercepts(Id::kHoldMessages, "hold-messages"),
+      intercepts(Id::kSplitMessages, "split-messages"),
+      intercepts(Id::kBreakConnections, "break-connections"),
       {.id = Id::kPassMessages, .name = "pass-messages", .effect = Effect::kFast},
       spoils_clock(Id::kSkewClock, "skew-clock", Operands::kSkew),
       spoils_clock(Id::kDriftClock, "drift-clock", Operands::kDrift),
@@ -236,6 +239,7 @@ bool is_message_type(std::string_view type) {
 }
 
 bool is_placeholder(std::string_view name, const FaultEvent& event) {
+  if (name == kClients) return needs_connections(event.action);
   return name == kLeader || name == kFormerLeader || (event.trigger && (name == kSender || name == kReceiver));
 }
 

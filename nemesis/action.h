@@ -76,10 +76,12 @@ struct FaultEvent {
     kNarrowLinks,  // sets which links have low bandwidth; replaces the previous set
     kWideLinks,
     kResetConnections,  // resets all connections between the named nodes and other nodes
-    kLoseMessages,      // adds a rule for messages of one type, as the next one does
+    kLoseMessages,      // adds a rule for messages of one type, as the next three do
     kHoldMessages,
-    kPassMessages,  // ends all these rules, and sends what was held back
-    kSkewClock,     // Offsets the wall clock. Each of the three clock actions cancels the other two.
+    kSplitMessages,     // they arrive in pieces
+    kBreakConnections,  // its type is a moment of connections.h
+    kPassMessages,      // ends all these rules, and sends what was held back
+    kSkewClock,         // Offsets the wall clock. Each of the three clock actions cancels the other two.
     kDriftClock,
     kStrobeClock,  // the wall clock jumps back and forth
     kTrueClock,

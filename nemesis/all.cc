@@ -34,6 +34,7 @@ Nemesis messages();
 Nemesis terminate();
 Nemesis long_outage();
 Nemesis stall_threads();
+Nemesis connections();
 }  // namespace faults
 
 const std::vector<Nemesis>& all_nemeses() {
@@ -68,6 +69,7 @@ const std::vector<Nemesis>& all_nemeses() {
       faults::terminate(),
       faults::long_outage(),
       faults::stall_threads(),
+      faults::connections(),
   };
   return all;
 }

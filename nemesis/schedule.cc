@@ -10,6 +10,8 @@
 
 #include "checkers/formats/syntax/text_input.h"
 
+#include "nemesis/connections.h"
+
 namespace nemesis {
 namespace {
 
@@ -129,6 +131,8 @@ Parsed with_links(FaultEvent event, const Words& operands) {
 
 // lose-messages TYPE [from>to …] [once], and the like
 Parsed parse_messages(FaultEvent event, const std::string& action, Words operands) {
+  if (event.action == Id::kBreakConnections && (operands.empty() || !std::ranges::contains(kBreakMoments, operands[0])))
+    return expected(action, fmt::format("one of {}, optionally followed by from>to …", fmt::join(kBreakMoments, ", ")));
   if (operands.empty() || (operands.front() != kAnyType && !is_message_type(operands.front())))
     return expected(action, "a message type or *, optionally followed by from>to …");
   event.message_type = operands.front();

@@ -51,6 +51,12 @@ constexpr Meaning kMeanings[] = {
     {Effect::kDiskGood, Effect::kDiskBad, true, ""},
 };
 
+// These faults are more than their effect says.
+const std::map<std::string_view, std::string_view> kTextsByName = {{"cut-power", "down, power cut"},
+                                                                   {"stall-threads", "threads stalled"},
+                                                                   {"break-connections", "connections break"},
+                                                                   {"split-messages", "data in pieces"}};
+
 // Returns the nodes that a fault targets. Our format is {"nodes":["n1"]}. Histories from other tools may also have
 // ["n1"], "n1" or {"n1": anything}.
 std::vector<std::string> targets_of(const History& history, const Value& value) {
@@ -129,9 +135,8 @@ class Bands {
     std::vector<std::string> targets = targets_of(history_, event.value);
     if (targets.empty()) targets = meaning->ends ? with_nobody(nodes_) : std::vector<std::string>{""};
     if (meaning->ends) return end(kind, targets, event, done);
-    const std::string text(event.f == "cut-power" ? "down, power cut"
-                           : is_of_threads        ? "threads stalled"
-                                                  : meaning->text);
+    const auto own = kTextsByName.find(event.f);
+    const std::string text(own != kTextsByName.end() ? own->second : meaning->text);
     for (const std::string& node : targets) begin(kind, node, event, text);
     // A join or a leave is shown as lasting until its command has finished.
     if (done && (effect == Effect::kJoins || effect == Effect::kLeaves)) {

@@ -8,6 +8,7 @@
 #include "harness/settings/subjects.h"
 #include "harness/settings/survivable.h"
 #include "harness/settings/worlds.h"
+#include "nemesis/connections.h"
 #include "nemesis/partitions.h"
 #include "nemesis/track.h"
 #include "workloads/kind_usage.h"
@@ -163,6 +164,14 @@ Checked check_tour(const RunSettings& s, const System& system) {
   return {};
 }
 
+bool has_types_of_databases(const nemesis::FaultEvent& fault) {
+  const auto is_known = [](std::string_view type) {
+    return type.empty() || type == nemesis::kRequest || type == nemesis::kAnswer || type == nemesis::kAnyType;
+  };
+  return (fault.action == nemesis::FaultEvent::Action::kBreakConnections || is_known(fault.message_type)) &&
+         (!fault.trigger || is_known(fault.trigger->type));
+}
+
 // Old schedules may list operations up to 1 s after the end of the main phase. Those are not sent.
 constexpr Millis kLate{1000};
 constexpr Millis kShortestFault{10};
@@ -245,6 +254,11 @@ Checked check_schedule(const RunSettings& s, const System& system) {
     const Checked can_wait = first_error({fault.trigger ? check_feature(Feature::kTriggers, s, system) : Checked(),
                                           fault.point ? check_feature(Feature::kCrashPoints, s, system) : Checked()});
     if (!can_wait) return refuse(fault, ": " + can_wait.error());
+    if (system.can(Capability::kBlackBox) && !has_types_of_databases(fault)) {
+      return refuse(fault,
+                    fmt::format(": the harness cannot decode the messages of {}, so their types are {}, {} and *",
+                                s.target, nemesis::kRequest, nemesis::kAnswer));
+    }
     if (nemesis::aims_at_leader(fault)) {
       if (auto found = check_leader(system, quoted(fault)); !found) return found;
     }

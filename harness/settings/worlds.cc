@@ -48,6 +48,8 @@ constexpr Lacks::value_type kNoDiskRules = {Feature::kDiskRules, "the disks of {
 constexpr Lacks::value_type kNoTour = {Feature::kTour, "a tour needs a store from a target file, and {} is not one"};
 constexpr Lacks::value_type kNoCrashPoints = {Feature::kCrashPoints,
                                               "a crash at a system call needs --sim and a store from a target file"};
+constexpr Lacks::value_type kNoTriggers = {Feature::kTriggers,
+                                           "messages can trigger faults only in simulation: add --sim"};
 constexpr Lacks::value_type kNoMaelstromFlags = {Feature::kMaelstromFlags,
                                                  "flags such as --latency, --latency-dist and --topology apply only to "
                                                  "Maelstrom nodes (--bin), but the target is {}"};
@@ -57,10 +59,7 @@ struct Worlds {
 };
 
 Worlds worlds_of_dynamo() {
-  const Lacks real = {kNoMaelstromFlags,
-                      kNoCrashPoints,
-                      kNoTour,
-                      {Feature::kTriggers, "messages can trigger faults only in simulation: add --sim"}};
+  const Lacks real = {kNoMaelstromFlags, kNoCrashPoints, kNoTour, kNoTriggers};
   const Lacks simulated = {kNoMaelstromFlags,
                            kNoCrashPoints,
                            kNoDiskRules,
@@ -74,12 +73,11 @@ Worlds worlds_of_dynamo() {
 }
 
 Worlds worlds_of_servers() {
-  const Lacks own = {
-      kNoMaelstromFlags,
-      {Feature::kTriggers, "a message cannot trigger a fault, because the harness cannot decode the messages of {}"}};
+  const Lacks own = {kNoMaelstromFlags};
   Worlds worlds{real_time_world(TestbedKind::kReal, kRealHosts, own),
                 virtual_time_world(TestbedKind::kServers, kServerHosts, own)};
   worlds.real.lacks[Feature::kCrashPoints] = "a crash at a system call needs --sim";
+  worlds.real.lacks.insert(kNoTriggers);
   worlds.real.idle_flags = worlds.simulated.idle_flags = {{"send-ahead", "gets one request at a time"}};
   for (const char* flag : {"sim-latency", "sim-sync", "sim-drawn"})
     worlds.real.idle_flags[flag] = "is not simulated without --sim";

@@ -65,7 +65,8 @@ struct Row {
   void (*write)(Episode&);
   unsigned is = 0;
 };
-extern const std::span<const Row> kFaults, kExtraFaults, kVictims, kPreparations, kSecondFaults, kSequels, kLoads;
+extern const std::span<const Row> kFaults, kThreadFaults, kConnectionFaults, kVictims, kPreparations, kSecondFaults,
+    kSequels, kLoads;
 
 // One object writes all episodes of a seed.
 class Episode {

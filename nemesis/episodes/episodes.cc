@@ -1,8 +1,10 @@
 #include "nemesis/episodes/episodes.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
+#include "nemesis/connections.h"
 #include "nemesis/episodes/deck.h"
 #include "nemesis/episodes/episode.h"
 #include "nemesis/stalls.h"
@@ -16,7 +18,11 @@ constexpr int kMaxInARow = 3;  // episodes that follow another at once
 
 bool is_of_first_start(const CrashSite& site) { return site.stage == CrashSite::Stage::kFirstStart; }
 
-unsigned traits_of(const EpisodeSettings& store) {
+std::array<std::span<const Row>, 3> fault_tables() { return {kFaults, kThreadFaults, kConnectionFaults}; }
+
+// The steps of a database are only the ends of silences, which may have other causes. So few of its episodes use them.
+unsigned traits_of(const EpisodeSettings& store, std::span<const Row> faults) {
+  const bool uses_steps = !store.allows(kConnections) || faults.data() == kConnectionFaults.data();
   const size_t nodes = store.run.nodes.size();
   const bool has_roles = !store.run.roles.empty();
   const bool crashes = store.allows("kill") || store.allows("power-loss");
@@ -29,7 +35,7 @@ unsigned traits_of(const EpisodeSettings& store) {
         {kFour, nodes >= 4 && !has_roles},
         {kRoles, has_roles},
         {kElects, store.has_leader && nodes >= 2},
-        {kSteps, !store.takeover.empty()},
+        {kSteps, uses_steps && !store.takeover.empty()},
         {kCrashes, crashes},
         {kDurable, store.survives_kill},
         {kSites, crashes && !std::ranges::all_of(store.crash_sites, is_of_first_start)},
@@ -50,7 +56,7 @@ Rows rows_that_fit(std::span<const Row> table, unsigned traits, const EpisodeSet
   Rows rows;
   for (const Row& row : table) {
     const auto is_its_victim = [&](const Row& victim) { return (victim.needs & ~(traits | row.is)) == 0; };
-    const bool is_fault = table.data() == kFaults.data() || table.data() == kExtraFaults.data();
+    const bool is_fault = std::ranges::contains(fault_tables(), table.data(), std::ranges::data);
     const bool lacks_victim = is_fault && std::ranges::none_of(kVictims, is_its_victim);
     if ((row.needs & ~traits) == 0 && store.allows(row.nemesis) && !lacks_victim) rows.push_back(&row);
   }
@@ -58,7 +64,12 @@ Rows rows_that_fit(std::span<const Row> table, unsigned traits, const EpisodeSet
 }
 
 bool has_row_in(std::span<const Row> faults, const EpisodeSettings& store) {
-  return !rows_that_fit(faults, traits_of(store), store).empty();
+  return !rows_that_fit(faults, traits_of(store, faults), store).empty();
+}
+
+std::span<const Row> usual_faults(const EpisodeSettings& store) {
+  const auto tables = fault_tables();
+  return *std::ranges::find_if(tables, [&store](const auto& table) { return has_row_in(table, store); });
 }
 
 // The rows of one episode.
@@ -68,12 +79,11 @@ struct Hand {
 };
 
 // Each fault has decks of its own for the other rows, so that it soon meets all of them.
-Hand deal_hand(const Episode& e, uint64_t turn, std::span<const Row> faults = kFaults) {
+Hand deal_hand(const Episode& e, uint64_t turn, std::span<const Row> faults) {
   const EpisodeSettings& store = e.store;
-  unsigned traits = traits_of(store) | (e.follows_at_once ? kFollows : 0U);
+  unsigned traits = traits_of(store, faults) | (e.follows_at_once ? kFollows : 0U);
   // A line of an earlier episode may still wait for its message, and would then resume a node in a long outage.
   if (!e.plot.episodes.empty()) traits &= ~(kFirstSites | kAges);
-  if (!has_row_in(faults, store)) faults = kExtraFaults;
   std::string deck;
   const auto next = [&](std::span<const Row> table) {
     const Rows rows = rows_that_fit(table, traits, store);
@@ -86,6 +96,8 @@ Hand deal_hand(const Episode& e, uint64_t turn, std::span<const Row> faults = kF
   };
   return {next(faults), next(kVictims), next(kPreparations), next(kSecondFaults), next(kSequels), next(kLoads), turn};
 }
+
+Hand deal_hand(const Episode& e, uint64_t turn) { return deal_hand(e, turn, usual_faults(e.store)); }
 
 void write_episode(const Hand& hand, Episode& e) {
   Outline& outline = e.plot.episodes.emplace_back(Outline{e.plot.length, {}});
@@ -118,9 +130,11 @@ void write_episode(const Hand& hand, Episode& e) {
 
 // The other episodes of the seed, and those of other seeds, do not depend on whether a store has extra ones.
 void write_extra_episode(Episode& e) {
-  const Card card = deal("extra episode", {2, 1}, e.store.run.seed);
-  if (card.choice == 1 && has_row_in(kExtraFaults, e.store) && has_row_in(kFaults, e.store))
-    write_episode(deal_hand(e, card.turn, kExtraFaults), e);
+  const Card threads = deal("extra episode", {2, 1}, e.store.run.seed);
+  const Card card = threads.choice == 1 ? threads : deal("episode of connections", {1, 1}, threads.turn);
+  const std::span<const Row> faults = threads.choice == 1 ? kThreadFaults : kConnectionFaults;
+  if (card.choice == 1 && has_row_in(faults, e.store) && faults.data() != usual_faults(e.store).data())
+    write_episode(deal_hand(e, card.turn, faults), e);
 }
 
 void squeeze(Plot& plot, Millis length) {
@@ -149,6 +163,22 @@ Plot fill_time_limit(const EpisodeSettings& store, Episode& e, uint64_t turn) {
   plot.load.push_back({end, limit, 1000.0 * store.operations / static_cast<double>((plot.length - end).count())});
   plot.length = limit;
   return plot;
+}
+
+void add_possible_rows(const Row& fault, unsigned traits, const EpisodeSettings& store, PossibleRows& possible) {
+  std::set<const Row*> others;
+  for (const Row* victim : rows_that_fit(kVictims, traits | fault.is | kFollows, store)) {
+    others.insert(victim);
+    for (const std::span<const Row> table : {kPreparations, kSecondFaults, kSequels, kLoads})
+      others.insert_range(rows_that_fit(table, traits | fault.is | victim->is, store));
+  }
+  std::vector<std::string> names = {std::string(fault.name)};
+  possible.nemeses.emplace(fault.nemesis);
+  for (const Row* row : others) {
+    names.emplace_back(row->name);
+    possible.nemeses.emplace(row->nemesis);
+  }
+  possible.faults.insert(std::move(names));
 }
 
 }  // namespace
@@ -181,24 +211,9 @@ Plot draw_episodes(const EpisodeSettings& store) {
 
 PossibleRows possible_rows(const EpisodeSettings& store) {
   PossibleRows possible;
-  Rows faults = rows_that_fit(kFaults, traits_of(store), store);
-  faults.append_range(rows_that_fit(kExtraFaults, traits_of(store), store));
-  for (const Row* fault : faults) {
-    std::set<const Row*> others;
-    for (const Row* victim : rows_that_fit(kVictims, traits_of(store) | fault->is | kFollows, store)) {
-      others.insert(victim);
-      for (const std::span<const Row> table : {kPreparations, kSecondFaults, kSequels, kLoads}) {
-        const Rows rows = rows_that_fit(table, traits_of(store) | fault->is | victim->is, store);
-        others.insert(rows.begin(), rows.end());
-      }
-    }
-    std::vector<std::string> names = {std::string(fault->name)};
-    possible.nemeses.emplace(fault->nemesis);
-    for (const Row* row : others) {
-      names.emplace_back(row->name);
-      possible.nemeses.emplace(row->nemesis);
-    }
-    possible.faults.insert(std::move(names));
+  for (const std::span<const Row> faults : fault_tables()) {
+    const unsigned traits = traits_of(store, faults);
+    for (const Row* fault : rows_that_fit(faults, traits, store)) add_possible_rows(*fault, traits, store, possible);
   }
   if (possible.nemeses.contains("partition")) possible.nemeses.emplace("reset-connections");
   if (store.stalls_threads()) possible.nemeses.emplace(kStallThreads);

@@ -2,6 +2,7 @@
 // docs/inside/extending.md shows how to add a row.
 #include <algorithm>
 
+#include "nemesis/connections.h"
 #include "nemesis/episodes/deck.h"
 #include "nemesis/episodes/episode.h"
 #include "nemesis/stalls.h"
@@ -126,6 +127,27 @@ void intercept_messages(Episode& e) {
     e.begin(rule);
   }
 }
+
+// Its data is then overtaken by that of the link's other connections, and of those that replace it.
+void hold_one_connection(Episode& e) {
+  FaultEvent rule = event_of({}, Id::kHoldMessages);
+  rule.message_type = kAnyType;
+  rule.cuts = links_of_victim(e, false);
+  if (e.random.chance(50)) rule.cuts = reversed(rule.cuts);
+  rule.once = true;
+  e.begin(rule);
+}
+
+// Each break leads to a new connection, which the next one may catch at its beginning.
+void break_connections(Episode& e) {
+  for (int left = between(4, 8, e.random); left > 0; --left) {
+    e.begin(one_break(e.target().front(), e.nodes, e.random));
+    e.wait(e.tenths(1, 4));
+  }
+  e.fault_length = e.tenths(3, 10);
+}
+
+void split_messages(Episode& e) { e.begin(pieces(e.target().front(), e.nodes)); }
 
 // A stale answer needs time for an election, then for a write, and then for a read.
 void pause(Episode& e) {
@@ -515,9 +537,15 @@ constexpr Row kFaults[] = {
   {"no fault",                     1, "none",       kAtAny,               nothing},
   {"no fault, and many commits",  20, "none",       kIsolates | kAtAny,   many_commits},
 };
-// One seed in three has an episode with one of these, besides its others.
-constexpr Row kExtraFaults[] = {
+// Each of the next two tables gives one seed in three an episode besides its others.
+constexpr Row kThreadFaults[] = {
   {"threads stalled",              1, "",           kThreads,             stall_threads,       kUsual | kLasts | kLocal},
+};
+constexpr Row kConnectionFaults[] = {
+  {"connections break",            3, kConnections, 0,                    break_connections,   kUsual | kLasts},
+  {"data lost or held",            3, kConnections, kPeers,               intercept_messages,  kCutsOff | kCatches},
+  {"one connection held",          2, kConnections, kPeers,               hold_one_connection, kCutsOff},
+  {"data in pieces",               1, kConnections, 0,                    split_messages,      kUsual | kLasts},
 };
 constexpr Row kVictims[] = {
   {"one node",                     3, "",           kAtOne,               one_node,            kKnown | kSome | kNamed},
@@ -572,7 +600,8 @@ constexpr Row kLoads[] = {
 
 }  // namespace rows
 
-const std::span<const Row> kFaults = rows::kFaults, kExtraFaults = rows::kExtraFaults, kVictims = rows::kVictims,
+const std::span<const Row> kFaults = rows::kFaults, kThreadFaults = rows::kThreadFaults,
+                           kConnectionFaults = rows::kConnectionFaults, kVictims = rows::kVictims,
                            kPreparations = rows::kPreparations, kSecondFaults = rows::kSecondFaults,
                            kSequels = rows::kSequels, kLoads = rows::kLoads;
 

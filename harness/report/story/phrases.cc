@@ -11,6 +11,7 @@
 #include "checkers/explain.h"
 #include "harness/report/story/origin.h"
 #include "harness/report/story/trace.h"
+#include "nemesis/connections.h"
 
 namespace harness {
 
@@ -89,13 +90,25 @@ std::string skew_of(const Event& event) {
   return text_of_offset(std::chrono::milliseconds(std::abs(milliseconds))) + (milliseconds > 0 ? " ahead" : " behind");
 }
 
-std::string text_of_messages(const Value& rule) {
-  std::string text = rule["once"].boolean() ? "one message" : "messages";
-  if (rule["type"].string() != "*") text += " of type " + rule["type"].string();
+std::string text_of_links(const Value& rule) {
   std::vector<std::string> links;
   for (const Value& link : rule["links"].list())
     links.push_back(fmt::format("from {}", fmt::join(strings_of(link), " to ")));
-  return links.empty() ? text : text + " " + all_of(links);
+  return links.empty() ? "" : " " + all_of(links);
+}
+
+std::string text_of_messages(const Value& rule) {
+  std::string text = rule["once"].boolean() ? "one message" : "messages";
+  if (rule["type"].string() != "*") text += " of type " + rule["type"].string();
+  return text + text_of_links(rule);
+}
+
+std::string text_of_breaks(const Value& rule) {
+  const std::string& moment = rule["type"].string();
+  return fmt::format("{}{} {}", rule["once"].boolean() ? "the next connection" : "connections", text_of_links(rule),
+                     moment == nemesis::kMidMessage  ? "in the middle of a message"
+                     : moment == nemesis::kAfterSend ? "right after a message"
+                                                     : "at " + moment);
 }
 
 template <typename Key>
@@ -138,6 +151,8 @@ constexpr FaultPhrases<std::string_view> kByName[] = {
     {"pass-messages", "all messages are delivered again"},
     {"lose-messages", "the network loses {messages}", "the network began to lose messages"},
     {"hold-messages", "the network holds back {messages}", "the network began to hold back messages"},
+    {"split-messages", "the network delivers in pieces {messages}", "the network began to deliver data in pieces"},
+    {"break-connections", "the network breaks {connections}", "the network began to break connections"},
 };
 constexpr FaultPhrases<Effect> kByEffect[] = {
     {Effect::kCut, "the network is cut: {cut}", "the network was partitioned ({cut})"},
@@ -191,7 +206,7 @@ std::string fault_in_words(const Event& event, size_t all, bool past) {
                                          : "asks"),
                      arg("point", point.empty() ? "" : " " + point), arg("custom", to_json(event.value["fault"])),
                      arg("cut", text_of_cut(event.value)), arg("skew", skew_of(event)),
-                     arg("messages", text_of_messages(event.value)));
+                     arg("messages", text_of_messages(event.value)), arg("connections", text_of_breaks(event.value)));
 }
 
 }  // namespace

@@ -54,7 +54,10 @@ std::optional<Need> need_of(const nemesis::FaultEvent& line) {
   if (nemesis::kills(line.action)) return Need{Kind::kRestart};
   if (nemesis::is_at_start(line.action)) return Need{Kind::kOther, "crash during the first start"};
   if (nemesis::changes_members(line.action)) return Need{Kind::kOther, "change of members"};
-  if (line.action == LineAction::kResetConnections || line.action == LineAction::kHangDisk) return Need{Kind::kAway};
+  constexpr LineAction kDisconnect[] = {LineAction::kResetConnections, LineAction::kBreakConnections,
+                                        LineAction::kLoseMessages, LineAction::kHangDisk};
+  if (std::ranges::contains(kDisconnect, line.action)) return Need{Kind::kAway};
+  if (line.action == LineAction::kSplitMessages) return Need{Kind::kOther, "data in pieces"};
   if (line.action == LineAction::kStallThreads) return Need{Kind::kOther, "stalled threads"};
   if (line.action == LineAction::kTearDisk) return Need{Kind::kTorn};
   if (line.action == LineAction::kFailDisk || line.action == LineAction::kFillDisk) return Need{Kind::kDiskError};

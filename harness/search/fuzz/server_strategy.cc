@@ -11,6 +11,7 @@
 #include "harness/search/fuzz/strategy.h"
 #include "harness/session/trial_tour.h"
 #include "harness/settings/survivable.h"
+#include "nemesis/connections.h"
 #include "nemesis/episodes/deck.h"
 #include "nemesis/stalls.h"
 #include "nemesis/track.h"
@@ -45,7 +46,7 @@ std::vector<std::string> usual_nemeses(RunSettings& s, const System& system) {
   if (std::ranges::any_of(s.cluster.faults.custom, &nemesis::CustomFault::is_routine)) possible.emplace_back("custom");
   if (system.traits().survives_wrong_clocks.value_or(false)) possible.emplace_back("clock");
   for (const char* name : {"partition", "pause", "power-loss", "kill", "terminate", "full-disk", "disk", "slow-links",
-                           "reset-connections", "membership", "upgrade"}) {
+                           "reset-connections", "membership", "upgrade", "connections"}) {
     RunSettings alone = s;
     alone.nemeses = {name};
     alone.disk_rules.clear();
@@ -71,6 +72,10 @@ nemesis::EpisodeSettings episodes_of_servers(RunSettings& s, const SwarmFrame& f
   store.election = std::max(store.election, s.cluster.faults.elects_within);
   store.has_isolation = has_transactions(s);
   store.has_threads = frame.pace.has_threads || store.allows(nemesis::kStallThreads);
+  // Followers are silent towards each other until one of them asks for votes.
+  const std::string request(nemesis::kRequest), answer(nemesis::kAnswer);
+  store.run.message_types = {request, answer};
+  if (store.has_leader && store.allows(nemesis::kConnections)) store.takeover = {{request, true}, {answer, false}};
   return store;
 }
 

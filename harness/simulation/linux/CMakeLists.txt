@@ -1,6 +1,6 @@
 # Unmodified servers in the simulated world (server_hosts.h).
-add_library(harness_servers STATIC disk.cc mapped_file.cc network.cc program.cc sandbox.cc server_hosts.cc tcp.cc udp.cc
-  interfaces.cc world.cc ../../hosts/injector/effect_log.cc ../../hosts/injector/unsynced.cc)
+add_library(harness_servers STATIC disk.cc interception.cc mapped_file.cc network.cc program.cc sandbox.cc server_hosts.cc
+  tcp.cc udp.cc interfaces.cc world.cc ../../hosts/injector/effect_log.cc ../../hosts/injector/unsynced.cc)
 if(COMMAND add_vdso_image)
   target_sources(harness_servers PRIVATE aio_calls.cc call_points.cc datagram_calls.cc file_calls.cc kernel.cc proc_files.cc
     socket_call.cc socket_calls.cc socket_options.cc stream_calls.cc sync_calls.cc)

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/simulation/linux/interception.h"
 #include "harness/simulation/linux/world.h"
 
 namespace harness::servers {
@@ -47,6 +48,7 @@ class Network {
   Duration latency(Link link, uint64_t drawn);
 
   // ---- Faults, and the packets that they have met
+  Interception interception;
   std::set<Link> cut, slow;
   std::set<uint32_t> without_clients, without_power;
   Duration slowness{0};

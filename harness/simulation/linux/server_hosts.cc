@@ -8,12 +8,14 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <ranges>
 #include <utility>
 
 #include "checkers/cluster/fault_effects.h"
 #include "checkers/findings/stored.h"
 #include "harness/hosts/images/launcher.h"
 #include "harness/virtual_time/uptime.h"
+#include "nemesis/connections.h"
 #include "nemesis/schedule.h"
 
 namespace harness::servers {
@@ -314,10 +316,27 @@ Hosts::Status ServerHosts::cut_power() {
 }
 
 std::set<Network::Link> ServerHosts::links_of(const nemesis::FaultEvent& event) const {
+  const auto ip_of = [this](const std::string& name) {
+    return name == nemesis::kClients ? Network::kClients : processes_.at(name).machine->ip;
+  };
   std::set<Network::Link> links;
-  for (const nemesis::Cut& cut : event.cuts)
-    links.emplace(processes_.at(cut.from).machine->ip, processes_.at(cut.to).machine->ip);
+  for (const nemesis::Cut& cut : event.cuts) links.emplace(ip_of(cut.from), ip_of(cut.to));
+  if (!event.message_type.empty() && event.cuts.empty()) {  // such a rule applies between all nodes
+    for (const auto& [from, to] : std::views::cartesian_product(machines_, machines_)) links.emplace(from.ip, to.ip);
+  }
+  std::erase_if(
+      links, [&event](const Network::Link& link) { return link.first == link.second && !event.message_type.empty(); });
   return links;
+}
+
+void ServerHosts::watch(const std::function<void(const SentMessage&)>& watcher) {
+  network_.interception.on_message = nullptr;
+  if (!watcher) return;
+  network_.interception.on_message = [this, watcher](Network::Link link, std::string_view type) {
+    const auto [from, to] = link;
+    if (from != to && from != Network::kClients && to != Network::kClients)
+      watcher({{network_.name_of(from), network_.name_of(to)}, std::string(type), network_.cut.contains(link)});
+  };
 }
 
 nemesis::Applied ServerHosts::apply(const nemesis::FaultEvent& event) {
@@ -338,6 +357,13 @@ nemesis::Applied ServerHosts::apply(const nemesis::FaultEvent& event) {
     case Action::kFastLinks:
       network_.slow = links_of(event);
       network_.slowness = event.delay;
+      return measured;
+    case Action::kPassMessages:
+      if (event.action == Action::kPassMessages) {
+        measured[std::string(checkers::kInterceptedMessages)] = network_.interception.end();
+      } else {
+        network_.interception.add(event, links_of(event));
+      }
       return measured;
     case Action::kGoodNetwork:  // TCP hides doubled and overtaken segments
       network_.lost_percent = event.lost_percent;

@@ -4,7 +4,7 @@
 //   world.h     the loop, and the trace
 //   sandbox.h   the namespaces
 //   program.h   one program under harness/vtime, to whose system calls kernel.h adds
-//   network.h   the links, under tcp.h and udp.h
+//   network.h   the links, under tcp.h and udp.h; interception.h has the faults of single messages
 //   disk.h      the disk of a host
 //   inspector.h stops a node for a debugger
 #pragma once
@@ -61,6 +61,7 @@ class ServerHosts : public Hosts, public Io {
   bool is_running(const std::string& process) const override { return processes_.at(process).runs(); }
   std::vector<FileEffect> take_file_effects() override;
   std::vector<ThreadStall> take_stalls() override { return std::exchange(ended_stalls_, {}); }
+  void watch(const std::function<void(const SentMessage&)>& watcher) override;
   void watch_calls(const CallWatcher& watcher) override;
   void observe(NodeObserver observer);
   void inspect(Inspector& inspector);  // before any node starts; it must outlive this object
@@ -70,7 +71,6 @@ class ServerHosts : public Hosts, public Io {
   // These act on the host of the clients.
   Loop& loop() override { return world_; }
   std::unique_ptr<Watch> watch(int descriptor, Ready ready, Loop::Call call) override;
-  using Hosts::watch;
   std::expected<Fd, int> connect(const sockaddr_in& address) override;
   int connect_error(const Fd& socket) override { return tcp_.find(inode_of_socket(socket))->error; }
   Started start(const std::vector<std::string>& argv, const Subprocess::Options& options) override;

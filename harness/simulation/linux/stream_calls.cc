@@ -25,6 +25,7 @@ using SocketState = Socket::State;
 
 // Handles a write to a socket that is not open, which `argument` names.
 Handled unless_open(const SocketCall& it, int flags, int argument = 0) {
+  it.kernel.tcp.before_write(it.socket);
   if (it.socket.state == SocketState::kOpen) return {};
   if (it.socket.state == SocketState::kConnecting) {
     return it.blocks(flags) ? it.repeat_when(POLLOUT, SO_SNDTIMEO, EAGAIN, argument) : it.call.answer_in_vain(-EAGAIN);

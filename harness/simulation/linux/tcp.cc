@@ -12,6 +12,8 @@
 #include <cerrno>
 #include <utility>
 
+#include "nemesis/connections.h"
+
 namespace harness::servers {
 namespace {
 
@@ -23,6 +25,7 @@ using Kind = Socket::Segment::Kind;
 constexpr int kSendBuffer = 100'000;
 constexpr size_t kFilling = 51'000;
 constexpr size_t kWindow = 2 << 20;
+constexpr Duration kAfterReceiver = 200us;  // by then an idle program has read what has arrived
 constexpr uint64_t kNeverLost = Network::kNeverLost;
 char scratch[8 * kSendBuffer];
 
@@ -225,6 +228,8 @@ void Tcp::send(Socket& socket, Segment segment) {
   if (segment.kind == Kind::kSyn) segment.due += network_.latency({link.second, link.first}, sim::mix(drawn));
   if (socket.unacknowledged.empty()) world_.at(segment.due, [this, &socket] { transmit(socket); });
   if (socket.retries == 1) world_.at(segment.due, [this, &socket] { transmit_ahead(socket); });
+  if (segment.kind == Kind::kData && link.first != link.second)
+    segment.type = network_.interception.note_message(link, world_.time());
   socket.user->has_sent = true;
   socket.in_flight += segment.bytes.size();
   socket.unacknowledged.push_back(std::move(segment));
@@ -233,7 +238,7 @@ void Tcp::send(Socket& socket, Segment segment) {
 // An acknowledgement takes no time, but it needs the way back.
 void Tcp::transmit(Socket& socket) {
   const Link there = link_of(socket);
-  while (!socket.unacknowledged.empty()) {
+  while (!socket.unacknowledged.empty() && !socket.is_intercepted) {
     Segment& segment = socket.unacknowledged.front();
     if (segment.due > world_.time()) {
       world_.at(segment.due, [this, &socket] { transmit(socket); });
@@ -244,6 +249,9 @@ void Tcp::transmit(Socket& socket) {
     if (!network_.passes(there, drawn)) return retry(socket);
     const bool answered = network_.passes({there.second, there.first}, kNeverLost),
                connects = segment.kind == Kind::kSyn;
+    if (connects && answered && network_.interception.breaks(there, nemesis::kAtConnect))
+      return fail(socket, ECONNREFUSED);
+    if (!segment.arrived && intercept(socket, drawn)) return;
     if (answered || !connects) segment.arrived = segment.arrived || arrive(socket, segment);
     if (!answered) {
       retry(socket);
@@ -255,6 +263,7 @@ void Tcp::transmit(Socket& socket) {
     assert(socket.in_flight >= segment.bytes.size() && "a segment is acknowledged only once");
     socket.in_flight -= segment.bytes.size();
     socket.unacknowledged.pop_front();
+    if (connects && network_.interception.breaks(there, nemesis::kAtAccept)) reset_before_accept(socket);
     if (connects) return establish(socket);
   }
   if (socket.is_stalled) collect(socket);
@@ -263,6 +272,7 @@ void Tcp::transmit(Socket& socket) {
 // Until its first retransmission, a sender without acknowledgements goes on as far as Linux's initial window allows.
 void Tcp::transmit_ahead(Socket& socket) {
   constexpr int kInitialWindow = 10;
+  if (socket.is_intercepted) return;
   if (socket.retries != 1 || socket.unacknowledged.empty() || !socket.unacknowledged.front().arrived) return;
   for (int sent = 0; Segment & segment : socket.unacknowledged) {
     if (++sent > kInitialWindow) return;
@@ -388,6 +398,69 @@ void Tcp::wake(const Socket& socket, Duration within) const {
 }
 
 // ---- Faults
+
+// Applies the rules to the first segment, which is about to arrive. Returns true if it must not go on as usual.
+bool Tcp::intercept(Socket& socket, uint64_t drawn) {
+  using Fate = Interception::Fate;
+  Interception& rules = network_.interception;
+  const Link link = link_of(socket);
+  Segment& segment = socket.unacknowledged.front();
+  if (segment.type.empty()) return false;
+  const bool has_middle = segment.bytes.size() > 1;
+  const bool is_cut = has_middle && rules.breaks(link, nemesis::kMidMessage);
+  if (is_cut || rules.breaks(link, nemesis::kAfterSend)) {
+    if (is_cut) split_first_segment(socket, drawn);
+    arrive(socket, segment);
+    reset_soon(socket);
+    return true;
+  }
+  const Fate fate = rules.fate_of(link, segment.type);
+  if (fate == Fate::kSplit && has_middle) split_first_segment(socket, drawn);
+  segment.type = {};
+  if (fate == Fate::kLose) reset_soon(socket);  // a stream cannot go on without it
+  if (fate == Fate::kHold) {
+    socket.is_intercepted = true;
+    rules.hold([this, &socket] {
+      socket.is_intercepted = false;
+      transmit(socket);
+    });
+  }
+  return socket.is_intercepted;
+}
+
+// A header or a terminator is short, so half of the cuts are near an end. The receiver runs before the rest arrives.
+void Tcp::split_first_segment(Socket& socket, uint64_t drawn) {
+  constexpr size_t kNear = 8;
+  Segment& first = socket.unacknowledged.front();
+  const size_t places = first.bytes.size() - 1, near = sim::mix(drawn) % std::min(places, kNear);
+  const size_t size = drawn % 4 == 0 ? 1 + near : drawn % 4 == 1 ? places - near : 1 + sim::mix(drawn) % places;
+  socket.unacknowledged.insert(std::next(socket.unacknowledged.begin()),
+                               {.kind = Kind::kData,
+                                .bytes = first.bytes.substr(size),
+                                .due = world_.time() + kAfterReceiver,
+                                .type = drawn / 4 % 2 == 0 ? first.type : ""});
+  first.bytes.resize(size);
+}
+
+// The listener accepts a dead connection. The other side still sees it established, but not for its first write.
+void Tcp::reset_before_accept(Socket& socket) {
+  fail(*socket.peer, ECONNRESET);
+  socket.is_reset_at_write = true;
+  reset_soon(socket);
+}
+
+void Tcp::before_write(Socket& socket) {
+  if (std::exchange(socket.is_reset_at_write, false)) fail(socket, ECONNRESET);
+}
+
+// Both ends get a reset, as from a proxy between them.
+void Tcp::reset_soon(Socket& socket) {
+  socket.is_intercepted = true;
+  world_.at(world_.time() + kAfterReceiver, [this, &socket] {
+    fail(socket, ECONNRESET);
+    fail(*socket.peer, ECONNRESET);
+  });
+}
 
 void Tcp::cut_power(uint32_t host) {
   network_.without_power.insert(host);

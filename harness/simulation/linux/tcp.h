@@ -36,7 +36,8 @@ struct Socket {
     enum class Kind { kSyn, kData, kFin, kReset } kind;
     std::string bytes = {};
     Instant due{0};
-    bool arrived = false;  // but its acknowledgement has not
+    bool arrived = false;        // but its acknowledgement has not
+    std::string_view type = {};  // of its message (interception.h); empty if no further rule may apply to it
   };
 
   std::shared_ptr<SocketUser> user;
@@ -58,9 +59,11 @@ struct Socket {
   size_t in_flight = 0;  // their bytes
   int retries = 0;
   Instant failing_since{0}, last_heard{0};
-  Instant time_wait_until{0};  // the side that closes first keeps its port for a minute
-  std::string received;        // what the near end had no room for
-  bool is_shut = false;        // by shutdown(2), for writing
+  Instant time_wait_until{0};   // the side that closes first keeps its port for a minute
+  std::string received;         // what the near end had no room for
+  bool is_intercepted = false;  // none of its segments passes for now
+  bool is_reset_at_write = false;
+  bool is_shut = false;  // by shutdown(2), for writing
   unsigned writes = 0;
   bool sent_fin = false, got_fin = false, is_stalled = false, is_kept_alive = false;
 
@@ -99,6 +102,7 @@ class Tcp {
   static int take_error(const Socket& socket, const Fd& near);
   // Takes what the near end has written, and notices that it was closed. Between turns that happens by itself.
   void collect(Socket& socket);
+  void before_write(Socket& socket);  // a fault may close it at this moment
   std::vector<Endpoint> listening(uint32_t host) const;
 
   // ---- Faults
@@ -118,6 +122,10 @@ class Tcp {
   void transmit(Socket& socket);
   void transmit_ahead(Socket& socket);
   void retry(Socket& socket);
+  bool intercept(Socket& socket, uint64_t drawn);
+  void split_first_segment(Socket& socket, uint64_t drawn);
+  void reset_before_accept(Socket& socket);
+  void reset_soon(Socket& socket);
   bool arrive(Socket& from, Segment& segment);
   void establish(Socket& socket);
   void hand_over(Socket& socket);

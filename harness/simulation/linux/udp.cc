@@ -93,8 +93,9 @@ void Udp::transmit(UdpSocket& socket, Endpoint remote, std::string bytes) {
   const uint64_t drawn = sim::mix(flow + sent_[flow]++);
   const Instant due = std::max(world_.time(), socket.user->busy_until) + network_.latency(link, drawn);
   const auto own = std::ranges::find(sockets_, &socket, &Shared::get);
-  world_.at(due, [this, link, remote, drawn, sender = *own,
-                  datagram = Datagram{source_of(socket, remote), std::move(bytes)}] {
+  const std::string_view type = network_.interception.note_message(link, world_.time());
+  auto arrive = [this, link, remote, drawn, sender = *own,
+                 datagram = Datagram{source_of(socket, remote), std::move(bytes)}] {
     if (!network_.passes(link, sim::mix(drawn)) || deliver(link.second, remote, datagram)) return;
     // Only a socket that is connected to the port learns that it is closed.
     if (sender->state != Socket::State::kOpen || sender->remote != remote ||
@@ -102,6 +103,11 @@ void Udp::transmit(UdpSocket& socket, Endpoint remote, std::string bytes) {
       return;
     signal(*sender);
     sender->error = ECONNREFUSED;
+  };
+  world_.at(due, [this, link, type, arrive = std::move(arrive)] {
+    const Interception::Fate fate = network_.interception.fate_of(link, type);
+    if (fate == Interception::Fate::kHold) return network_.interception.hold(arrive);
+    if (fate != Interception::Fate::kLose) arrive();
   });
 }
 

@@ -13,7 +13,7 @@ namespace harness::sim {
 
 class Interceptor {
  public:
-  enum class Fate { kPass, kLose, kHold };
+  enum class Fate { kPass, kLose, kHold, kSplit };
   struct Rule {
     Fate fate = Fate::kLose;
     std::string type;                     // empty: any
@@ -36,7 +36,7 @@ class Interceptor {
     return fate;
   }
 
-  // Ends all rules, and returns how many messages they have lost or held back.
+  // Ends all rules, and returns to how many messages they have applied.
   uint64_t clear() { return std::exchange(*this, {}).intercepted_; }
 
  private:
