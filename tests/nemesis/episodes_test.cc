@@ -280,6 +280,27 @@ TEST(Episodes, StallThreadsInOneSeedOfThreeAndLeaveItsOtherEpisodesAsTheyAre) {
   EXPECT_EQ(stalling, 100);
 }
 
+TEST(Episodes, DisturbConnectionsInOneSeedOfThreeAndLeaveItsOtherEpisodesAsTheyAre) {
+  for (const size_t nodes : {1, 3}) {
+    EpisodeSettings with = any_store(nodes), without = with;
+    with.run.nemeses.emplace_back("connections");
+    without.takeover.clear();
+    int disturbing = 0, waiting = 0;
+    for (const auto& [plain, plot] : std::views::zip(plots_of(without, 300, 0), plots_of(with, 300, 0))) {
+      SCOPED_TRACE(lines_of(plot));
+      ASSERT_TRUE(lines_of(plot).starts_with(lines_of(plain)));
+      ASSERT_EQ(parse_schedule(lines_of(plot)).value().faults, plot.faults);
+      ASSERT_EQ(broken_conditions(with.run, plot.faults), std::set<std::string>());
+      for (const FaultEvent& fault : plot.faults) ASSERT_FALSE(std::ranges::contains(fault.cuts, "clients", &Cut::to));
+      disturbing += plot.nemeses.contains("connections") ? 1 : 0;
+      waiting +=
+          std::ranges::any_of(plot.faults, [](const FaultEvent& each) { return each.trigger.has_value(); }) ? 1 : 0;
+    }
+    EXPECT_EQ(disturbing, 100);
+    EXPECT_EQ(waiting > 0, nodes > 1);
+  }
+}
+
 TEST(Episodes, StallThreadsForAnElectionOnlyIfThatFaultIsAllowed) {
   for (const auto& [nemesis, expected] : {std::pair("stall-threads", 1'000ms), {"none", 20ms}, {"partition", 0ms}}) {
     Millis longest{0};

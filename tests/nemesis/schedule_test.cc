@@ -170,7 +170,8 @@ TEST(Schedule, ErrorsNameTheLineAndWhatWasExpected) {
       error_of("@1s explode n1"),
       "line 1: \"explode\" is not an action: expected one of partition, heal, drop-acks, pass-acks, cut-clients, "
       "admit-clients, bad-network, good-network, slow-links, fast-links, narrow-links, wide-links, reset-connections, "
-      "lose-messages, hold-messages, pass-messages, skew-clock, drift-clock, strobe-clock, true-clock, slow-disk, "
+      "lose-messages, hold-messages, split-messages, break-connections, pass-messages, "
+      "skew-clock, drift-clock, strobe-clock, true-clock, slow-disk, "
       "hang-disk, fail-disk, fill-disk, tear-disk, good-disk, pause, resume, stall-threads, resume-threads, "
       "kill-storage, lose-storage, "
       "restart-storage, stall-storage, lru-storage, lazy-storage, tight-storage, good-storage, evict-storage, upgrade, "
