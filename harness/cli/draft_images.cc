@@ -99,11 +99,13 @@ std::expected<Image, std::string> load_for_draft(std::string& source, const std:
 }
 
 Status complete_roles(ComposedCluster& application, const std::string& file) {
-  std::vector<std::string> errors;
+  std::string first_error;
+  std::vector<std::string> missing;
   for (const auto [node, service] : std::views::zip(application.draft.nodes, application.services)) {
     const auto image = load_for_draft(node.role.image, file);
     if (!image) {
-      errors.push_back(fmt::format("the service {}: {}", service.name, image.error()));
+      if (missing.empty()) first_error = image.error();
+      missing.push_back(fmt::format("{} ({})", service.name, node.role.image));
       continue;
     }
     choose_files(*image, service, file, node, application.draft.left_out);
@@ -111,11 +113,11 @@ Status complete_roles(ComposedCluster& application, const std::string& file) {
     if (service.has_health_check_of_image && !node.role.is_job)
       node.ready = command_of_health_check(image->health_check);
   }
-  if (errors.empty()) return {};
-  return std::unexpected(fmt::format(
-      "{}\nGet these images with `docker compose pull` and `docker compose build`, name others with --image "
-      "SERVICE=IMAGE, or leave their services out with --without.",
-      fmt::join(errors, "\n")));
+  if (missing.empty()) return {};
+  return std::unexpected(
+      fmt::format("{}\nThese services lack their images: {}. Get them with `docker compose pull` and `docker compose "
+                  "build`, name others with --image SERVICE=IMAGE, or leave services out with --without.",
+                  first_error, fmt::join(missing, ", ")));
 }
 
 }  // namespace

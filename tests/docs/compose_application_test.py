@@ -8,7 +8,7 @@ import re
 import pytest
 
 from images_test import save_redis
-from support.images import HAS_OTHER_USERS, base_system, compose_path, entry, installed, save_archive, symlink
+from support.images import HAS_OTHER_USERS, base_system, compose_path, entry, installed, save_archive, symlink, write_empty_engines
 from support.programs import BAD_INPUT, INVALID, VALID, needs_faults, needs_simulated_targets
 
 pytestmark = pytest.mark.long("databases")
@@ -95,14 +95,15 @@ def test_an_application_gets_from_its_compose_file_to_a_verdict(harness, folder,
     if not HAS_OTHER_USERS:
         pytest.skip("there is no other user")
     monkeypatch.setenv("XDG_CACHE_HOME", str(folder / "cache"))
-    monkeypatch.setenv("PATH", compose_path())
+    monkeypatch.setenv("PATH", f"{folder}:{compose_path()}")
+    write_empty_engines(folder)
     folder.chmod(0o755)
     write_project(folder)
 
     new = "target new app.toml --compose compose.yaml"
     assert "--serving" in harness(new, expect=BAD_INPUT).text
     new += " --serving gateway"
-    assert all(remedy in harness(new, expect=BAD_INPUT).text for remedy in ("--image SERVICE=IMAGE", "--without"))
+    assert "--image SERVICE=IMAGE, or leave services out with --without" in harness(new, expect=BAD_INPUT).text
     harness(f"{new} --without grafana --image gateway=app.tar --image cache=redis.tar")
 
     program, filled = folder / "app-test.py", []

@@ -158,6 +158,13 @@ def compose_path():
     return f"{tools}/bin:{os.environ['PATH']}"
 
 
+def write_empty_engines(folder):
+    """Writes a Docker and a Podman that have no images, to take the place of the machine's on the PATH."""
+    for engine in ("docker", "podman"):
+        (folder / engine).write_text('#!/bin/sh\n[ "$1" = version ]\n')
+        (folder / engine).chmod(0o755)
+
+
 def apply_corrections(file, printed):
     """Changes the lines of a target file as `target check` has printed them. Returns those lines."""
     lines = re.findall(r"^    under (\[[\w.]+\]): ((\w+) = .*)", printed, re.MULTILINE)

@@ -6,7 +6,7 @@ import tomllib
 
 import pytest
 
-from support.images import base_system, save_archive
+from support.images import base_system, save_archive, write_empty_engines
 from support.programs import BAD_INPUT, EXAMPLES
 
 
@@ -54,6 +54,7 @@ def draft(harness, folder):
         return said, None if expect else tomllib.loads((folder / "my.toml").read_text())
 
     (folder / "root").mkdir()
+    write_empty_engines(folder)
     (folder / "docker-compose").write_text('#!/bin/sh\nexec cat "$2"\n')
     (folder / "docker-compose").chmod(0o755)
     return of_services
@@ -179,7 +180,7 @@ def test_any_name_of_a_service_stays_a_host_name(draft, harness):
     ("", "name those that clients talk to with --serving"), ("--serving web", "Its services are api, init, proxy, tool"),
     ("--serving api --without web", "correct --without"), ("--serving api --without api", "both --serving and --without"),
     ("--serving init", "does not keep running"), ("--serving tool", "--profile tools"),
-    ("--serving api --image root", "--image SERVICE=root"), ("--serving api --image api=root", "the service proxy: "),
+    ("--serving api --image root", "--image SERVICE=root"), ("--serving api --image api=root", "lack their images: proxy (./proxy.tar)"),
     ("--serving api --without proxy", "docker compose build")])
 def test_a_mistake_about_an_application_has_a_remedy(draft, folder, flags, remedy):
     services = {"api": BUILT | after("completed_successfully", "init"), "init": BUILT, "proxy": {"image": "./proxy.tar"},

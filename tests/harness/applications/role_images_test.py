@@ -5,7 +5,7 @@ import json
 import pytest
 
 from support.images import HAS_OTHER_USERS, REDIS_CONFIG, apply_corrections, base_system, redis_layers, save_archive
-from support.programs import BAD_INPUT, INVALID, VALID, needs_faults, needs_simulated_targets
+from support.programs import BAD_INPUT, INVALID, UNKNOWN, VALID, needs_faults, needs_simulated_targets
 
 pytestmark = pytest.mark.slow
 DID_NOT_START = 255
@@ -69,8 +69,9 @@ def test_a_power_cut_reaches_the_volume_of_a_role(harness, folder, write_target,
 def test_a_role_without_a_volume_gets_no_disk_faults(harness, write_target):
     needs_simulated_targets()
     write_target()
-    harness(f"{RUN} --sim --nemesis disk --aim all --time-limit 6s", expect=(VALID, INVALID, 2))
-    assert {node for each in harness.history() if each.get("f", "").endswith("-disk") for node in each["value"]["nodes"]} == {"db"}
+    harness(f"{RUN} --sim --nemesis disk --aim all --time-limit 6s", expect=(VALID, INVALID, UNKNOWN))
+    faults = [each for each in harness.history() if each.get("effect") == "disk-bad"]
+    assert {node for each in faults for node in each["value"]["nodes"]} == {"db"}
 
 
 def test_a_check_corrects_the_section_of_a_role(harness, folder, write_target):
