@@ -35,6 +35,7 @@ Nemesis terminate();
 Nemesis long_outage();
 Nemesis stall_threads();
 Nemesis connections();
+Nemesis partial_requests();
 }  // namespace faults
 
 const std::vector<Nemesis>& all_nemeses() {
@@ -70,6 +71,7 @@ const std::vector<Nemesis>& all_nemeses() {
       faults::long_outage(),
       faults::stall_threads(),
       faults::connections(),
+      faults::partial_requests(),
   };
   return all;
 }

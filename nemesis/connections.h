@@ -11,8 +11,10 @@
 
 namespace nemesis {
 
-inline constexpr std::string_view kConnections = "connections";  // the nemesis
-inline constexpr std::string_view kClients = "clients";          // as one end of a link
+// The nemeses. Linux does not split a short request on an idle connection, and many small servers count on that. So the
+// second is not among the usual ones of a search.
+inline constexpr std::string_view kConnections = "connections", kPartialRequests = "partial-requests";
+inline constexpr std::string_view kClients = "clients";  // as one end of a link
 
 // The harness cannot decode what a database sends, so its messages have only these types.
 inline constexpr std::string_view kRequest = "request", kAnswer = "answer";
@@ -28,6 +30,7 @@ inline bool needs_connections(FaultEvent::Action action) {
 // Lines for the links of `victim`, which may be a placeholder. They spare its answers to clients, because a careless
 // client program would report half of an answer as the store's.
 FaultEvent one_break(const std::string& victim, const std::vector<std::string>& nodes, workloads::Random& random);
-FaultEvent pieces(const std::string& victim, const std::vector<std::string>& nodes);
+FaultEvent pieces(const std::string& victim, const std::vector<std::string>& nodes);  // there must be another node
+FaultEvent one_partial_request(const std::string& victim, workloads::Random& random);
 
 }  // namespace nemesis

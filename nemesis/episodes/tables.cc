@@ -149,6 +149,14 @@ void break_connections(Episode& e) {
 
 void split_messages(Episode& e) { e.begin(pieces(e.target().front(), e.nodes)); }
 
+void partial_requests(Episode& e) {
+  for (int left = between(8, 16, e.random); left > 0; --left) {
+    e.begin(one_partial_request(e.target().front(), e.random));
+    e.wait(e.tenths(1, 2));
+  }
+  e.fault_length = e.tenths(3, 10);
+}
+
 // A stale answer needs time for an election, then for a write, and then for a read.
 void pause(Episode& e) {
   e.begin(Id::kPause, e.target());
@@ -545,7 +553,8 @@ constexpr Row kConnectionFaults[] = {
   {"connections break",            3, kConnections, 0,                    break_connections,   kUsual | kLasts},
   {"data lost or held",            3, kConnections, kPeers,               intercept_messages,  kCutsOff | kCatches},
   {"one connection held",          2, kConnections, kPeers,               hold_one_connection, kCutsOff},
-  {"data in pieces",               1, kConnections, 0,                    split_messages,      kUsual | kLasts},
+  {"data in pieces",               1, kConnections, kPeers,               split_messages,      kUsual | kLasts},
+  {"partial requests",             3, kPartialRequests, 0,                partial_requests,    kUsual | kLasts},
 };
 constexpr Row kVictims[] = {
   {"one node",                     3, "",           kAtOne,               one_node,            kKnown | kSome | kNamed},

@@ -13,53 +13,85 @@ std::vector<Cut> links_with_peers(const std::string& victim, const Nodes& nodes)
   return links;
 }
 
-void draw_connection_faults(ScheduleBuilder& builder) {
-  constexpr int kBreaks = 8;
+FaultEvent rule_of(FaultEvent::Action action, std::string_view type, std::vector<Cut> links, bool once) {
+  FaultEvent line = event_of({}, action);
+  line.message_type = type;
+  line.cuts = std::move(links);
+  line.once = once;
+  return line;
+}
+
+// Spreads some lines over each span. `line_for` gets a victim, and whether the line is the last.
+void draw_rules(ScheduleBuilder& builder, workloads::Random& random, const auto& line_for) {
+  constexpr int kLines = 9;
   const Settings& settings = builder.settings;
-  workloads::Random random = random_of(kConnections, settings.seed);
   Track track(settings, settings.interval / 4, settings.interval / 2, builder.repairs(), random);
   while (const std::optional<Span> span = track.next()) {
     const Nodes victims = aimed(settings, settings.nodes, 1, random);
-    if (victims.empty()) continue;
-    const auto add = [&](FaultEvent line, int step) {
-      line.at = span->from + (span->to - span->from) * step / (kBreaks + 1);
+    for (int step = 0; step < kLines; ++step) {
+      FaultEvent line = line_for(victims[random.below(victims.size())], step == kLines - 1);
+      line.at = span->from + (span->to - span->from) * step / kLines;
       builder.add(std::move(line));
-    };
-    for (int step = 0; step < kBreaks; ++step)
-      add(one_break(victims[random.below(victims.size())], settings.nodes, random), step);
-    for (const std::string& victim : victims) add(pieces(victim, settings.nodes), kBreaks);
+    }
     builder.add(event_of(span->to, FaultEvent::Action::kPassMessages));
   }
+}
+
+void draw_connection_faults(ScheduleBuilder& builder) {
+  const Nodes& nodes = builder.settings.nodes;
+  workloads::Random random = random_of(kConnections, builder.settings.seed);
+  draw_rules(builder, random, [&](const std::string& victim, bool is_last) {
+    return is_last && nodes.size() > 1 ? pieces(victim, nodes) : one_break(victim, nodes, random);
+  });
+}
+
+void draw_partial_requests(ScheduleBuilder& builder) {
+  workloads::Random random = random_of(kPartialRequests, builder.settings.seed);
+  draw_rules(builder, random, [&](const std::string& victim, bool) { return one_partial_request(victim, random); });
+}
+
+Nemesis of_connections(std::string_view name, std::string_view what, void (*draw)(ScheduleBuilder&)) {
+  return {.name = name,
+          .what = what,
+          .draw = draw,
+          .actions = {FaultEvent::Action::kBreakConnections, FaultEvent::Action::kSplitMessages},
+          .takes_aim = true,
+          .in_all = Nemesis::InAll::kNever};
 }
 
 }  // namespace
 
 FaultEvent one_break(const std::string& victim, const Nodes& nodes, workloads::Random& random) {
-  FaultEvent line = event_of({}, FaultEvent::Action::kBreakConnections);
-  line.message_type = kBreakMoments[random.below(kBreakMoments.size())];
-  line.once = true;
-  if (random.chance(70)) line.cuts = links_with_peers(victim, nodes);
-  if (line.cuts.empty()) line.cuts = {{std::string(kClients), victim}};
-  return line;
+  std::string_view moment = kBreakMoments[random.below(kBreakMoments.size())];
+  std::vector<Cut> links = random.chance(70) ? links_with_peers(victim, nodes) : std::vector<Cut>();
+  if (links.empty()) {
+    links = {{std::string(kClients), victim}};
+    if (moment == kMidMessage) moment = kAfterSend;
+  }
+  return rule_of(FaultEvent::Action::kBreakConnections, moment, std::move(links), true);
 }
 
 FaultEvent pieces(const std::string& victim, const Nodes& nodes) {
-  FaultEvent line = event_of({}, FaultEvent::Action::kSplitMessages);
-  line.message_type = kAnyType;
-  line.cuts = links_with_peers(victim, nodes);
-  line.cuts.push_back({std::string(kClients), victim});
-  return line;
+  return rule_of(FaultEvent::Action::kSplitMessages, kAnyType, links_with_peers(victim, nodes), false);
+}
+
+FaultEvent one_partial_request(const std::string& victim, workloads::Random& random) {
+  const std::vector<Cut> link = {{std::string(kClients), victim}};
+  return random.chance(50) ? rule_of(FaultEvent::Action::kBreakConnections, kMidMessage, link, true)
+                           : rule_of(FaultEvent::Action::kSplitMessages, kAnyType, link, true);
 }
 
 namespace faults {
 
 Nemesis connections() {
-  return {.name = kConnections,
-          .what = "breaks TCP connections at bad moments, and delivers data in pieces; needs --sim",
-          .draw = draw_connection_faults,
-          .actions = {FaultEvent::Action::kBreakConnections, FaultEvent::Action::kSplitMessages},
-          .takes_aim = true,
-          .in_all = Nemesis::InAll::kNever};
+  return of_connections(kConnections,
+                        "breaks TCP connections at bad moments, and splits the data between nodes; needs --sim",
+                        draw_connection_faults);
+}
+
+Nemesis partial_requests() {
+  return of_connections(kPartialRequests, "the requests of clients arrive in pieces, or break off; needs --sim",
+                        draw_partial_requests);
 }
 
 }  // namespace faults

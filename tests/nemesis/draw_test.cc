@@ -413,7 +413,8 @@ TEST(Draw, ErrorsNameWhatDoesNotFit) {
             "unknown nemesis \"gravity\": choose from none, partition, kill, pause, lose-disk, drop-acks, kill-ackers, "
             "membership, change-at-ack, kill-storage, lose-many-disks, bad-network, slow-links, clock, disk, old-disk, "
             "upgrade, bad-storage, power-loss, full-disk, damaged-files, narrow-links, reset-connections, "
-            "cut-clients, strobe-clock, custom, messages, terminate, long-outage, stall-threads, connections");
+            "cut-clients, strobe-clock, custom, messages, terminate, long-outage, stall-threads, connections, "
+            "partial-requests");
   EXPECT_EQ(error_of(settings_for({"none", "kill"}, 1)),
             "the nemesis none cannot be combined with others: got none,kill");
   EXPECT_EQ(error_of(settings_for({"partition"}, 1, 1)), "a partition needs at least 2 nodes, but there is 1");

@@ -213,6 +213,8 @@ class ServerStrategy : public SearchStrategy {
     if (!frame.nemeses.empty()) return all;
     if (!traits.survives_wrong_clocks && std::ranges::count(frame.beside_all, "clock") == 0)
       all.emplace_back("wrong clocks (survives_wrong_clocks = true in the target file, or --nemesis all,clock)");
+    if (!std::ranges::contains(frame.beside_all, nemesis::kPartialRequests))
+      all.emplace_back("requests that arrive in pieces or break off (--nemesis all,partial-requests)");
     if (traits.max_outage == Millis(0)) all.emplace_back("long outages (max_outage_seconds in the target file)");
     return all;
   }

@@ -95,7 +95,8 @@ TEST_F(SettingsTest, UnknownNamesAreRefusedWithThoseThatThereAre) {
             "unknown nemesis \"meteor\": choose from none, partition, kill, pause, lose-disk, drop-acks, kill-ackers, "
             "membership, change-at-ack, kill-storage, lose-many-disks, bad-network, slow-links, clock, disk, old-disk, "
             "upgrade, bad-storage, power-loss, full-disk, damaged-files, narrow-links, reset-connections, "
-            "cut-clients, strobe-clock, custom, messages, terminate, long-outage, stall-threads, connections");
+            "cut-clients, strobe-clock, custom, messages, terminate, long-outage, stall-threads, connections, "
+            "partial-requests");
   settings_.nemeses = {"none"};
   settings_.workload = "cartt";
   EXPECT_EQ(

@@ -130,6 +130,14 @@ def test_a_search_finds_the_bug(harness, folder, bug, workload, needs):
 
 
 @pytest.mark.slow
+def test_only_a_search_that_names_them_has_partial_requests(harness, folder):
+    write_store(folder, "reads-requests-once")
+    usual = harness(f"{SEARCH} --nodes 1 --runs 6")
+    assert "--nemesis all,partial-requests" in usual.stdout
+    harness(f"{SEARCH} --nodes 1 --nemesis all,partial-requests --runs 6 --shrink-time 0s", expect=INVALID)
+
+
+@pytest.mark.slow
 def test_the_usual_search_breaks_connections_and_passes_the_correct_store(harness, folder):
     write_store(folder)
     seeds = {each["name"]: each["seeds"] for each in harness(f"{SEARCH} --runs 12").json["coverage"]}

@@ -44,7 +44,8 @@ def forward(*words, may_resend=BUG == "resends"):
 def serve_client(connection, data):
     buffers[connection] += data
     lines = buffers[connection].split("\r\n")
-    if len(lines) > 1 and len(lines) > 2 * int(lines[0][1:]) + 1:
+    is_whole = len(lines) > 1 and len(lines) > 2 * int(lines[0][1:]) + 1
+    if is_whole or (data and BUG == "reads-requests-once"):
         buffers[connection] = ""
         connection.sendall((execute if NAME == "n1" else forward)(*lines[2::2]).encode())
 
