@@ -29,8 +29,18 @@ TEST(Aim, DecidesHowManyNodesEveryFaultStrikes) {
          std::map<std::string, size_t>{{"one", 1}, {"minority", 2}, {"majority", 3}, {"all", 5}}) {
       Settings settings = five_nodes({std::string(nemesis.name)}, 1);
       settings.aim = aim;
+      std::set<std::string> victims;  // of the rules in force, each of which is about the links of one node
       for (const FaultEvent& fault : faults_of(settings)) {
+        if (fault.action == Id::kPassMessages) {
+          EXPECT_LE(victims.size(), count);
+          EXPECT_EQ(victims.size() > 1, count > 1);
+          victims.clear();
+        }
         if (names_no_node(fault)) continue;
+        if (!fault.message_type.empty()) {
+          victims.insert(fault.cuts.back().to);
+          continue;
+        }
         const size_t links = 5 * 4 - (5 - count) * (4 - count);  // the directed links to or from a targeted node
         EXPECT_EQ(fault.nodes.size() + fault.cuts.size(), fault.cuts.empty() ? count : links) << to_line(fault);
       }

@@ -1,12 +1,13 @@
 """A store in memory that serves registers and refuses everything else: half_a_store.py IP PORT"""
 
+import contextlib
 import socket
 import sys
 
 registers: dict[str, str] = {}
 with socket.create_server((sys.argv[1], int(sys.argv[2]))) as server:
     while True:
-        with server.accept()[0] as client:
+        with server.accept()[0] as client, contextlib.suppress(ConnectionError):
             request = client.recv(65536).decode().split()
             if not request:
                 continue
