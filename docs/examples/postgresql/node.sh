@@ -20,12 +20,7 @@ rm -f "$database/postmaster.pid"
 make_database() {
   "$bin/initdb" --pgdata "$1" --username postgres --auth trust --encoding UTF8 --locale C --no-sync
   printf 'host %s all all trust\n' all replication >>"$1/pg_hba.conf"
-  "$bin/postgres" --single -D "$1" postgres <<'SQL'
-create table lists (key int primary key, value int[] not null)
-create table registers (key int primary key, value int not null)
-create table accounts (number int primary key, balance int not null)
-insert into accounts select number, 100 from generate_series(1, 8) number
-SQL
+  "$bin/postgres" --single -D "$1" postgres <"$(dirname "$0")/tables.sql"
 }
 
 copy_primary() {
