@@ -6,6 +6,7 @@
 "mongodb",
 "nats",
 "nats-log",
+"patroni",
 "postgresql",
 "redis-cluster",
 "redis-everysec",

@@ -23,6 +23,8 @@ SAFE = [
     ("nats/sync-always", "register", "power-loss"),
     ("nats-log/nats-log", "log", "kill"),
     ("one-leader/one-leader", "register", "partition"),
+    ("patroni/patroni", "append", "power-loss"),
+    ("patroni/v2", "bank", "kill"),
     ("postgresql/asynchronous", "append", "power-loss"),
     ("postgresql/postgresql", "bank", "power-loss"),
     ("postgresql/replica", "append", "kill"),
