@@ -8,7 +8,8 @@ import re
 import pytest
 
 from images_test import save_redis
-from support.images import HAS_OTHER_USERS, base_system, compose_path, entry, installed, save_archive, symlink, write_empty_engines
+from support.images import (HAS_OTHER_USERS, base_system, compose_path, entry, installed, save_archive, symlink,
+                            write_empty_engines)
 from support.programs import BAD_INPUT, INVALID, VALID, needs_faults, needs_simulated_targets
 
 pytestmark = pytest.mark.long("databases")

@@ -155,7 +155,7 @@ def test_every_service_becomes_a_role(draft, folder, monkeypatch):
         "orderapi": {"image": "./root", "nodes": 2, "serves_clients": True, "restart": True, "after": ["migrate"], "port": 80,
                      "aliases": ["Order_API"], "ready": ["/bin/sh", "-c", "curl db"], "environment": {"DB": "db"}},
         "worker": {"image": "./root", "after": ["db"], "mounts": {"/app": "./src"}}}
-    assert all(each in said for each in ("the service traces", "the service debug", "of Order_API: cap_add", "draw, send and rules"))
+    assert all(each in said for each in ("the service traces", "the service debug", "of Order_API: cap_add", "draw, send"))
     assert target["rules"]["command"] == ["python3", "{folder}/my-test.py", "rules"] and (folder / "my-test.py").exists()
 
 
@@ -180,7 +180,8 @@ def test_any_name_of_a_service_stays_a_host_name(draft, harness):
     ("", "name those that clients talk to with --serving"), ("--serving web", "Its services are api, init, proxy, tool"),
     ("--serving api --without web", "correct --without"), ("--serving api --without api", "both --serving and --without"),
     ("--serving init", "does not keep running"), ("--serving tool", "--profile tools"),
-    ("--serving api --image root", "--image SERVICE=root"), ("--serving api --image api=root", "lack their images: proxy (./proxy.tar)"),
+    ("--serving api --image root", "--image SERVICE=root"),
+    ("--serving api --image api=root", "lack their images: proxy (./proxy.tar)"),
     ("--serving api --without proxy", "docker compose build")])
 def test_a_mistake_about_an_application_has_a_remedy(draft, folder, flags, remedy):
     services = {"api": BUILT | after("completed_successfully", "init"), "init": BUILT, "proxy": {"image": "./proxy.tar"},

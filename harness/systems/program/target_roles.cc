@@ -45,6 +45,9 @@ std::string read_role(const toml::table& section, nemesis::Role& role, TargetFil
   fields.codes("after", role.after);
   fields.one_of("survives", {"power-loss", "kill", "nothing"}, survives);
   role.survives = survives == "nothing" ? kNothing : survives == "kill" ? kKill : kPowerLoss;
+  std::chrono::milliseconds election{0};
+  fields.seconds("election_seconds", std::chrono::milliseconds(10), std::chrono::hours(1), election);
+  target.settings.faults.elects_within = std::max(target.settings.faults.elects_within, election);
   for (const char* name :
        {"nodes", "serves_clients", "restart", "survives", "ready", "data", "port", "hostname", "aliases"}) {
     if (is_job && fields.has(name)) fields.refuse(name, "this field does not apply to a job, which runs once");
@@ -125,19 +128,20 @@ std::string read_roles(Fields& roles, TargetFile& target) {
 }
 
 void refuse_beside_roles(Fields& top) {
-  constexpr std::pair<std::string_view, std::string_view> kRefused[] = {{"nodes", "set nodes in each role"},
-                                                                        {"user", "set user in each role"},
-                                                                        {"start", "set after in each role"},
-                                                                        {"survives", "set survives in each role"},
-                                                                        {"node", "set command in each role"},
-                                                                        {"ready", "set ready in each role"},
-                                                                        {"sidecar", "make it a role"},
-                                                                        {"integrity", "use [rules]"},
-                                                                        {"replicas", "remove it"},
-                                                                        {"survives_lost_disks", "remove it"},
-                                                                        {"leader", "remove it"},
-                                                                        {"members", "remove it"},
-                                                                        {"upgrade", "remove it"}};
+  constexpr std::pair<std::string_view, std::string_view> kRefused[] = {
+      {"nodes", "set nodes in each role"},
+      {"user", "set user in each role"},
+      {"start", "set after in each role"},
+      {"survives", "set survives in each role"},
+      {"node", "set command in each role"},
+      {"ready", "set ready in each role"},
+      {"sidecar", "make it a role"},
+      {"integrity", "use [rules]"},
+      {"replicas", "remove it"},
+      {"survives_lost_disks", "remove it"},
+      {"leader", "set election_seconds in the role that elects"},
+      {"members", "remove it"},
+      {"upgrade", "remove it"}};
   for (const auto& [name, remedy] : kRefused) {
     if (top.has(name)) top.refuse(name, fmt::format("this does not apply to a target with roles: {}", remedy));
   }

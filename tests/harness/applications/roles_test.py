@@ -70,6 +70,12 @@ def test_an_aim_names_a_role_or_a_node(harness, folder, aim, nodes):
     assert {each["value"]["sides"][0][0] for each in records(harness, "start-partition")} == nodes
 
 
+def test_faults_outlast_the_election_of_a_role(harness, folder):
+    write_application(folder, worker="restart = true\nelection_seconds = 4")
+    harness(RUN, *"--sim --rate 1 --nemesis pause --aim worker --time-limit 15s".split())
+    assert records(harness, "resume")[0]["time"] - records(harness, "pause")[0]["time"] > 4e9
+
+
 def test_a_role_gets_only_the_faults_that_it_survives_and_can_have(harness, folder):
     write_application(folder, db='survives = "nothing"')
     harness(RUN, *"--sim --rate 3 --nemesis kill,full-disk --aim all --time-limit 6s".split(), expect=(VALID, INVALID))

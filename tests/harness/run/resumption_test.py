@@ -43,7 +43,7 @@ def accepted(harness):
 def test_a_store_that_refuses_one_kind_of_write_has_not_recovered(harness, kind):
     restart_redis(harness, kind, [])
     assert kind in accepted(harness)
-    ended = restart_redis(harness, kind, ["--user", "default", "on", "nopass", "~*", "+@all", f"-{KINDS[kind][2]}"], expect=INVALID)
+    ended = restart_redis(harness, kind, f"--user default on nopass ~* +@all -{KINDS[kind][2]}".split(), expect=INVALID)
     assert f'"{kind}"' in ended.text and "NOPERM" in ended.text
 
 
