@@ -52,10 +52,10 @@ constexpr Meaning kMeanings[] = {
 };
 
 // These faults are more than their effect says.
-const std::map<std::string_view, std::string_view> kTextsByName = {{"cut-power", "down, power cut"},
-                                                                   {"stall-threads", "threads stalled"},
-                                                                   {"break-connections", "connections break"},
-                                                                   {"split-messages", "data in pieces"}};
+const std::map<std::string_view, std::string_view> kTextsByName = {
+    {"cut-power", "down, power cut"},           {"stall-threads", "threads stalled"},
+    {"lose-messages", "messages lost"},         {"hold-messages", "messages held"},
+    {"break-connections", "connections break"}, {"split-messages", "data in pieces"}};
 
 // Returns the nodes that a fault targets. Our format is {"nodes":["n1"]}. Histories from other tools may also have
 // ["n1"], "n1" or {"n1": anything}.
