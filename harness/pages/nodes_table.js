@@ -71,7 +71,7 @@ function makeRow(name, place) {
   const figures = FIGURES.map(() => h("td", { class: "number" }));
   const actions = h("td", { class: "actions" });
   const title = h("th", { scope: "row" }, h("span", { class: "swatch", style: `background: ${colourOf(place)}` }), name);
-  const row = h("tr", {}, title, page.playground && actions, h("td", { class: "state" }, state, side), ...figures);
+  const row = h("tr", {}, title, page.playground && actions, h("td", { class: "state" }, side, state), ...figures);
   /** @type {Choice[]} */
   let choices = [];
   /** @param {State} now @param {NodeState} node */

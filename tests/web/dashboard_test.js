@@ -132,6 +132,10 @@ test("both sides of a cut take writes, and their values are siblings", async () 
     await page.getByRole("group", { name: /^n[345] holds/ }).getByText("right").first().waitFor();
     await page.getByText(/^hint for n\d$/).first().waitFor();
     await screenshot(page, "dashboard-partition");
+    const colours = (/** @type {string} */ selector) =>
+      page.locator(selector).evaluateAll((all) => all.map((each) => getComputedStyle(each).backgroundColor));
+    const [ofSides, ofValues] = [await colours(".nodes .side"), await colours(".version")];
+    assert.equal(new Set([...ofSides, ...ofValues]).size, 4, "each side and each value has a colour of its own");
     const copies = await page.locator(".copies").boundingBox();
     assert.ok(copies && copies.y + copies.height <= 720, "the buttons, the form and the copies fit on a projector's screen");
     await press(page, "Undo all faults");
@@ -158,6 +162,8 @@ test("buttons keep their places, whatever happens to the nodes", async () => {
       assert.deepEqual(await places(page), before, `after ${button}`);
     }
     await screenshot(page, "dashboard-places");
+    const [side, cell] = [await row(page, "n2").locator(".side").boundingBox(), await row(page, "n2").locator(".state").boundingBox()];
+    assert.ok(side && cell && side.x + side.width < cell.x + cell.width, "a long state does not hide the node's side");
     await press(page, "Undo all faults");
     await settled(page);
   });
@@ -202,6 +208,9 @@ test("Enter in the value field puts, under any key, and Get reads every kind of 
       await enter(page, "n1", key, "built");
       await page.getByLabel("value", { exact: true }).press("Enter");
       await page.getByText(`✓ put ${key}`).waitFor();
+      await page.getByRole("heading", { name: `holds for ${key}` }).waitFor();
+      await page.locator(".copy.replica").getByText("built").nth(2).waitFor();
+      await screenshot(page, `dashboard-put-${key}`);
       await page.getByLabel("key", { exact: true }).press("Enter");
       await page.getByText(`✓ got ${key}`).waitFor();
       assert.deepEqual(await page.locator(".values code").allTextContents(), ["built"]);
@@ -298,7 +307,7 @@ test("a node joins during a partition and leaves, and its label changes only for
     const labels = await page.evaluateHandle(() => {
       const seen = ["none"];
       new MutationObserver(() => {
-        const label = document.querySelector(".nodes tr:nth-child(4) .state span")?.textContent ?? "none";
+        const label = document.querySelector(".nodes tr:nth-child(4) .state span:not(.side)")?.textContent ?? "none";
         if (label !== seen.at(-1)) seen.push(label);
       }).observe(document.body, { subtree: true, childList: true });
       return seen;
