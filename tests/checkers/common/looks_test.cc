@@ -117,7 +117,7 @@ TEST(Probes, ANodeThatStillRefusesItsDamagedFilesIsUnknown) {
     Scenario s("register");
     s.invoke(1, "write", "k", Value("v")).ok(1);
     s.fault(fault, Value(Map{{"nodes", texts({victim})}}), true);
-    s.history.exits.push_back({.time = s.history.events.back().time, .node = "n2", .code = 255});
+    s.history.exits.push_back({.time = s.history.events.back().time, .node = "n2", .code = 255, .report = ""});
     if (starts_again) s.fault("restart", Value(Map{{"nodes", texts({"n2"})}}), false);
     s.fault("probe", Value(Map{{"node", "n2"}, {"asked", 16}, {"answered", 0}, {"error", "Connection refused"}}));
     return check(s.history, "availability").verdict;

@@ -85,7 +85,9 @@ class TestTargets(Case):
     def test_faults_that_the_store_does_not_survive_are_left_out_and_named(self) -> None:
         self.write_target('workloads = ["register"]\nnodes = 1')
         said = self.search(VALID, "--runs", 6)
-        assert "in 6 of 6 seeds, this was not tested: nemesis kill (the store does not promise to survive it)" in said
+        assert re.search(r"not tested \(\d gaps; see --json\):[^…]* nemesis kill;", said)
+        search = json.loads((self.folder / "store/latest-fuzz/search.json").read_text())
+        assert search["not_tested"]["nemesis kill (the store does not promise to survive it)"] == 6
         assert "ended as unknown" not in said
 
     def test_the_processor_time_of_a_seed_is_split_among_its_programs(self) -> None:
