@@ -207,6 +207,7 @@ NEMESES = {
     "long-outage": NO_ROW,  # see tests/system/removals_test.py
     "terminate": NO_ROW,  # see tests/harness/search/fuzz/nightly_test.py
     "stall-threads": NO_ROW,  # see tests/harness/search/fuzz/threads_test.py
+    **dict.fromkeys(("connections", "partial-requests"), NO_ROW),  # see tests/harness/search/fuzz/connection_faults_test.py
     "messages": "^maelstrom",
     **dict.fromkeys(("change-at-ack", "kill-ackers", "kill-storage", "bad-storage", "upgrade"), NO_ROW),
 }
