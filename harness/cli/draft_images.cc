@@ -46,12 +46,12 @@ void choose_files(const Image& image, const ComposedCluster::Service& service, c
   const bool has_data = std::ranges::count(service.mounts, MountUse::kData, use) > 0;
   std::vector<std::string> volumes = image.volumes;
   for (const ComposedCluster::Mount& mount : service.mounts) {
-    const bool is_unclear = use(mount) == MountUse::kDataOrFiles;
-    const bool is_data =
-        use(mount) == MountUse::kData || (is_unclear && needs_data && !has_data && image.volumes.empty());
+    const MountUse its_use = use(mount);
+    const bool is_unclear = its_use == MountUse::kDataOrFiles;
+    const bool is_data = its_use == MountUse::kData || (is_unclear && needs_data && !has_data && image.volumes.empty());
     if (is_data && !node.role.is_job) {
       data.value.push_back(mount.path);
-    } else if (!is_data && use(mount) != MountUse::kNone) {
+    } else if (!is_data && its_use != MountUse::kNone) {
       const std::filesystem::path folder = absolute(std::filesystem::path(file)).parent_path().lexically_normal();
       node.mounts[mount.path] = is_within(mount.source, folder)
                                     ? path_from_target(std::filesystem::proximate(mount.source), file)

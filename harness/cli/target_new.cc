@@ -11,6 +11,7 @@
 #include <ranges>
 #include <set>
 
+#include "checkers/explain.h"
 #include "harness/base/printable.h"
 #include "harness/base/shell.h"
 #include "harness/cli/compose.h"
@@ -85,7 +86,7 @@ std::string summary_of_role(const TargetDraft::Node& node) {
   const TargetDraft::Role& role = node.role;
   if (role.is_job) return "a job that runs once";
   return fmt::format(
-      "{}{}, {}, {}", role.nodes == 1 ? "1 node" : fmt::format("{} nodes", role.nodes),
+      "{}{}, {}, {}", checkers::count(static_cast<int64_t>(role.nodes), "node"),
       role.serves_clients ? " for clients" : "",
       node.data.value.empty() ? "no disk" : fmt::format("disk at {}", fmt::join(node.data.value, " and ")),
       role.is_restarted ? "restarted when it exits" : "must not exit");

@@ -52,9 +52,8 @@ void NodeExits::crashed(const ProcessEnd& end, const std::string& report) {
       end.signal != 0 ? fmt::format("signal {}", end.signal) : fmt::format("exit code {}", end.code);
   if (!startup_.done()) {
     constexpr char kAdviceForRoles[] =
-        "\nIf it needs another role first, give that one `ready` and name it in `after`. If it is meant to end, set "
-        "job "
-        "= true, and if a supervisor would start it again, restart = true";
+        "\nIf it needs another role first, give that one `ready` and name it in `after`. If it is meant to end, "
+        "set job = true, and if a supervisor would start it again, restart = true";
     return startup_.fail(fmt::format("node {} exited during startup, {}{}{}{}", end.host, how,
                                      report.empty() ? "" : ":\n", report,
                                      run_.settings.cluster.roles.empty() ? "" : kAdviceForRoles));
