@@ -26,8 +26,8 @@ target_link_libraries(harness_cli PUBLIC harness_search harness_placement CLI11:
 compile_as(cold harness_cli)
 
 # The folders, in the order of their layers. Each lists its own sources.
-foreach(folder base pages virtual_time hosts systems settings report run simulation/plugin simulation/world simulation/linux
-               simulation/maelstrom browser session search serve cli)
+foreach(folder base pages virtual_time hosts systems settings report run simulation/world simulation/linux simulation/maelstrom
+               browser session search dynamo serve cli)
   add_subdirectory(${folder})
 endforeach()
 

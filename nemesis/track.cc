@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "nemesis/partitions.h"
+
 namespace nemesis {
 
 using workloads::Random;
@@ -36,6 +38,10 @@ Nodes choose(const Nodes& nodes, size_t count, Random& random) {
 
 size_t largest_minority(size_t count) { return std::max<size_t>(1, (count - 1) / 2); }
 
+size_t nodes_to_kill(std::string_view targets, size_t count) {
+  return targets == "all" ? count : targets == "minority" ? largest_minority(count) : 1;
+}
+
 size_t one_or_minority(size_t count, Random& random) { return random.below(2) == 0 ? 1 : largest_minority(count); }
 
 Nodes aimed(const Settings& settings, const Nodes& candidates, size_t count, Random& random) {
@@ -65,6 +71,30 @@ Nodes without(Nodes nodes, const std::vector<Strike>& strikes, const Span& span)
       nodes.erase(std::remove(nodes.begin(), nodes.end(), node), nodes.end());
   }
   return nodes;
+}
+
+std::vector<std::string_view> possible_shapes(const Settings& settings) {
+  const std::vector<std::string> named = shapes_in(settings.partition_shape);
+  std::vector<std::string_view> shapes;
+  for (const PartitionShape& shape : partition_shapes()) {
+    const bool wanted = named.empty() || std::ranges::contains(named, shape.name);
+    if (wanted && settings.nodes.size() >= least_nodes(shape.name)) shapes.push_back(shape.name);
+  }
+  return shapes;
+}
+
+FaultEvent partition_in_shape(std::string_view shape, const Nodes& order, Random& random) {
+  Partition partition;  // stays empty for the leader, whom the runner finds when the fault begins
+  if (shape == "isolate-one") partition = isolate_one(order);
+  if (shape == "halves") partition = halves(order);
+  if (shape == "majorities-ring") partition = majorities_ring(order);
+  if (shape == "bridge") partition = bridge(order);
+  if (shape == "one-way") partition = one_way(order, 1 + random.below(order.size() - 1));
+  FaultEvent line = event_of({}, FaultEvent::Action::kPartition);
+  line.shape = shape;
+  line.cuts = std::move(partition.cuts);
+  line.sides = std::move(partition.sides);
+  return line;
 }
 
 std::string why_no_links(const Settings& settings) {

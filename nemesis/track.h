@@ -37,6 +37,7 @@ Nodes shuffled(Nodes nodes, workloads::Random& random);
 // Chooses `count` nodes at random, and returns them in their original order.
 Nodes choose(const Nodes& nodes, size_t count, workloads::Random& random);
 size_t largest_minority(size_t count);
+size_t nodes_to_kill(std::string_view targets, size_t count);  // `targets` is a value of Settings::kill_targets
 // Returns 1 or the size of the largest minority, each with probability 1/2.
 size_t one_or_minority(size_t count, workloads::Random& random);
 // Chooses the nodes that a fault hits, from `candidates`. Settings::aim, such as "minority", decides how many. If no
@@ -45,6 +46,10 @@ Nodes aimed(const Settings& settings, const Nodes& candidates, size_t count, wor
 int between(int least, int most, workloads::Random& random);  // A random integer from `least` to `most`, both included.
 // Returns `nodes` without those that any of `strikes` hits during `span`.
 Nodes without(Nodes nodes, const std::vector<Strike>& strikes, const Span& span);
+// The shapes that Settings::partition_shape allows, as far as there are enough nodes for them.
+std::vector<std::string_view> possible_shapes(const Settings& settings);
+// A line for a partition of this shape, or of the shape kLeader. The first nodes of `order` are cut off.
+FaultEvent partition_in_shape(std::string_view shape, const Nodes& order, workloads::Random& random);
 // For Nemesis::why_not of a fault between nodes.
 std::string why_no_links(const Settings& settings);
 

@@ -10,8 +10,8 @@
 #include "harness/cli/flags.h"
 #include "harness/cli/options.h"
 #include "harness/cli/results.h"
+#include "harness/dynamo/explore/explore.h"
 #include "harness/report/terminal.h"
-#include "harness/search/explore/explore.h"
 #include "harness/session/run.h"
 
 namespace harness {

@@ -49,10 +49,14 @@ constexpr FlagUse kFlagUses[] = {
      "-n"},
     {"nodes", kOfSeeds, kRandom,
      "number of nodes; with --bin, they get the names, topology, timeouts and rules of harness test"},
+    {"sim-latency", kOfSeeds, kRandom},
+    {"sim-sync", kOfSeeds, kRandom},
     {"request-timeout", kOfUp},
+    {"request-timeout", kOfSeeds, kRandom},
     {"memory-mb", kOfTest | kOfSeeds | kOfUp},
     {"bug", kOfSeeds | kOfUp},
     {"mend", kOfSeeds},
+    {"rare-paths", kOfSeeds, kRandom},
     {"replicas", kOfUp},
     {"replicas", kOfSeeds, kRandom, "N: copies of each key"},
     {"read-quorum", kOfUp},
@@ -63,12 +67,18 @@ constexpr FlagUse kFlagUses[] = {
     {"strict", kOfUp},
     {"merge", kOfUp},
     {"merge", kOfSeeds, kRandom, "how concurrent carts and sets are merged: observed-remove, union or last-write-wins"},
+    {"plain", kOfSeeds},
+    {"cart-layout", kOfSeeds, kRandom},
     {"storage", kOfUp},
-    {"storage", kOfTest | kOfSeeds, "",
-     "with --bin: memory (default), or disk, a private service that replaces the shared ones"},
+    {"storage", kOfTest, "", "with --bin: memory (default), or disk, a private service that replaces the shared ones"},
+    {"storage", kOfSeeds, "",
+     "lmdb, redis or memory (default: random); with --bin: memory (default), or disk, a private service that replaces "
+     "the shared ones"},
     {"ring", kOfUp},
-    {"no-hints", kOfUp},
-    {"no-anti-entropy", kOfUp},
+    {"ring", kOfSeeds, kRandom},
+    {"no-hints", kOfSeeds | kOfUp},
+    {"no-anti-entropy", kOfSeeds | kOfUp},
+    {"background-repair", kOfSeeds},
 
     // Operations and faults
     {"time-limit", kOfTest, "60s"},
@@ -79,9 +89,15 @@ constexpr FlagUse kFlagUses[] = {
     {"concurrency", kOfUp},
     {"concurrency", kOfTest, "1n"},
     {"concurrency", kOfSeeds, kRandom},
+    {"send-ahead", kOfSeeds, kRandom},
+    {"coordination", kOfSeeds, kRandom},
     {"keys", kOfTest, "3", "transactions and kafka: number of keys in use at a time"},
     {"keys", kOfSeeds, kRandom, "number of keys in use at a time; with --bin, only for transactions and kafka"},
     {"key-life", kOfTest | kOfSeeds},
+    {"keys-a-slot", kOfSeeds, kRandom},
+    {"items", kOfSeeds, kRandom},
+    {"unidentified", kOfSeeds, kRandom},
+    {"value-padding", kOfSeeds, kRandom},
     {"max-txn-length", kOfTest, "4"},
     {"max-txn-length", kOfSeeds},
     {"max-writes-per-key", kOfTest, "16"},
@@ -92,6 +108,8 @@ constexpr FlagUse kFlagUses[] = {
     {"partition", kOfSeeds},
     {"kill", kOfSeeds},
     {"aim", kOfSeeds},
+    {"fault-length", kOfSeeds, kRandom},
+    {"custom", kOfSeeds},
     {"disk-rules", kOfSeeds},
     {"tour", kOfSeeds, "", "with a target file: end each seed with a tour, even if --nemesis leaves out partition"},
     {"seed", kOfTest, "", "seed of the first test; later tests count up from it (default: random)"},
@@ -99,6 +117,7 @@ constexpr FlagUse kFlagUses[] = {
     // The verdict
     {"model", kOfTest, "strict-serializable", "transactions: the isolation levels to check", "LIST"},
     {"model", kOfSeeds},
+    {"conflicts", kOfSeeds},
     {"convergence-limit", kOfTest, "10s"},
     {"convergence-limit", kOfSeeds},
     {"require-availability", kOfTest | kOfSeeds},
@@ -206,7 +225,9 @@ CLI::Option* add_row(CLI::App& app, const RunFlag& flag, TypedFlags& typed, Join
   if (join != nullptr) option->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
   if (flag.argument.starts_with('[')) option->expected(0, 1);
   if (!flag.usual.empty()) option->default_str(std::string(flag.usual));
-  for (const std::string_view other : flag.excludes) option->excludes(fmt::format("--{}", other));
+  for (const std::string_view other : flag.excludes) {
+    if (CLI::Option* excluded = app.get_option_no_throw(fmt::format("--{}", other))) option->excludes(excluded);
+  }
   return option;
 }
 

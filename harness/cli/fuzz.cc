@@ -39,6 +39,7 @@
 #include "harness/session/results/stored_run.h"
 #include "harness/session/run.h"
 #include "harness/settings/run_flags.h"
+#include "harness/settings/subjects.h"
 
 namespace harness {
 
@@ -117,6 +118,7 @@ Checked check_frame(const SwarmFrame& frame, const SearchStrategy& strategy) {
   if (!sample) return std::unexpected(sample.error());
   sample->cluster.spares = spares_needed(*sample);
   if (auto valid = validate(*sample, strategy.system()); !valid) return valid;
+  if (auto obeyed = check_typed_flags(frame.flags, *sample, strategy.system()); !obeyed) return obeyed;
   sample->nemesis_interval = kShortestInterval;
   if (auto schedule = nemesis::draw_schedule(nemesis_settings(*sample)); !schedule)
     return std::unexpected(schedule.error());
@@ -151,11 +153,7 @@ std::expected<SwarmFrame, std::string> frame_of(TypedFlags flags, std::vector<st
     frame.has_tours = false;
   }
   frame.flags = std::move(flags);
-  if (frame.program.empty()) {
-    if (!frame.flags.contains("storage")) return frame;
-    return std::unexpected(
-        std::string("a search takes --storage only with --bin; for other stores it chooses the storage itself"));
-  }
+  if (frame.program.empty()) return frame;
   if (!frame.workloads.empty()) return std::unexpected(std::string("a search with --bin takes only one workload"));
   return follow_test(frame, notes).transform([&frame] { return frame; });
 }
@@ -267,6 +265,8 @@ void print_pace(Terminal& terminal, const SwarmFrame& frame) {
         "  by what they cost in a first run, an episode gets about {} operations from {} clients", pace.operations,
         frame.flags.contains("concurrency") ? frame.flags.at("concurrency") : std::to_string(pace.clients)));
   }
+  if (pace.starts_formed)
+    terminal.print_line("  the first start is slow, so most seeds begin from the data folders of a formed cluster");
   print_tours(terminal, pace);
   if (pace.alone) terminal.print_line("  the store also works with one node, so some seeds crash such a node");
   for (const auto& [wrapper, program] : pace.wrappers) {
@@ -329,7 +329,7 @@ void print_remarks(Terminal& terminal, const CampaignState& state, const Campaig
   }
   if (!state.difference.empty() || state.interrupted) return;
   for (const FoundClass& found : state.found) {
-    const std::vector<std::string> lines = strategy.remarks(found, settings);
+    const std::vector<std::string> lines = strategy.remarks(found.failure, settings.frame);
     if (!lines.empty()) terminal.print_line(fmt::format("\n  {}", fmt::join(lines, "\n  ")));
   }
 }

@@ -65,6 +65,7 @@ void print_class(Terminal& terminal, const FoundClass& found, const CampaignStat
   } else {
     terminal.print_line("    not shrunk; to shrink it  " +
                         fuzz_command_line(arguments, found.first_seed, 1, found.from));
+    if (!found.folder.empty()) terminal.print_line("    again  " + command_to_repeat(found.folder));
   }
   print_files_of_finding(terminal, found.folder, "    ");
 }

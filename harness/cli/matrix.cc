@@ -13,13 +13,13 @@
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/options.h"
+#include "harness/dynamo/search/anomalies.h"
+#include "harness/dynamo/system/settings.h"
 #include "harness/report/advice.h"
 #include "harness/report/terminal.h"
-#include "harness/search/fuzz/anomalies.h"
 #include "harness/session/run.h"
 #include "harness/settings/worlds.h"
 #include "harness/systems/all.h"
-#include "harness/systems/dynamo/settings.h"
 
 namespace harness {
 

@@ -2,18 +2,12 @@
 target_sources(harness_lib PRIVATE fuzz/play.cc)
 cold_sources(harness_lib fuzz/failure.cc fuzz/needs.cc fuzz/repeatable.cc)
 
-target_sources(harness_search PRIVATE
-  explore/explore.cc
-  explore/tiny_world.cc
-  fuzz/anomalies.cc
-  fuzz/combinations.cc
-  shrink/legal.cc)
+target_sources(harness_search PRIVATE shrink/legal.cc)
 cold_sources(harness_search
   debug/data_copy.cc
   debug/failure_site.cc
   debug/gdb.cc
   debug/post_mortem.cc
-  fuzz/built_in_strategy.cc
   fuzz/calibration.cc
   fuzz/campaign.cc
   fuzz/causes.cc
@@ -21,7 +15,6 @@ cold_sources(harness_search
   fuzz/episodes.cc
   fuzz/evidence.cc
   fuzz/finding.cc
-  fuzz/focus.cc
   fuzz/known.cc
   fuzz/maelstrom_strategy.cc
   fuzz/memory.cc
@@ -29,7 +22,6 @@ cold_sources(harness_search
   fuzz/moments.cc
   fuzz/naming.cc
   fuzz/origin.cc
-  fuzz/outages.cc
   fuzz/pace.cc
   fuzz/recheck.cc
   fuzz/repeat.cc

@@ -8,6 +8,7 @@ target_sources(harness_lib PRIVATE
 cold_sources(harness_lib
   assertion_sources.cc
   check_flags.cc
+  formed_cluster.cc
   parallel/children.cc
   memory_guard.cc
   invariants.cc

@@ -17,6 +17,7 @@
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"
 #include "harness/browser/dashboard/dashboard.h"
+#include "harness/dynamo/system/bugs.h"
 #include "harness/report/check_progress.h"
 #include "harness/report/page/html_report.h"
 #include "harness/report/progress.h"
@@ -35,7 +36,6 @@
 #include "harness/session/session.h"
 #include "harness/settings/calm_start.h"
 #include "harness/settings/run_flags.h"
-#include "harness/systems/dynamo/bugs.h"
 
 namespace harness {
 

@@ -13,6 +13,7 @@
 #include "harness/browser/dashboard/dashboard.h"
 #include "harness/hosts/images/roots.h"
 #include "harness/run/base/node_log.h"
+#include "harness/session/formed_cluster.h"
 #include "harness/session/introduction.h"
 #include "harness/session/monitors.h"
 #include "harness/session/outside_files.h"
@@ -84,6 +85,8 @@ Session::Status Session::set_up(Options options) {
   }
 
   if (Status made = make_testbed(options); !made) return made;
+  if (Status filled = starts_formed(settings_) ? begin_formed(*testbed_, settings_, system_) : Status(); !filled)
+    return filled;
   if (!settings_.trace.empty()) testbed_->trace().open(settings_.trace);
   if (!testbed_->trace())
     return std::unexpected(RunError{kBadArguments, errno_text("--trace: cannot write " + settings_.trace.string())});

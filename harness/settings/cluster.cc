@@ -195,6 +195,12 @@ std::vector<RunFlag> cluster_flags() {
          return drawn == sim::Share{} ? std::nullopt : rows::Written(fmt::format("{}/{}", drawn.part, drawn.of));
        }},
   };
+  rows::append(table,
+               std::vector{rows::choice({"sim-formed", "", kClusterFlags,
+                                         "with --sim and a target file: start a cluster and shut it down, and begin "
+                                         "the run from its data folders, as many seeds of a search do"},
+                                        &WorldSettings::starts_formed, true)},
+               &RunSettings::world);
   std::vector cluster = {
       rows::duration({"request-timeout", "TIME", kClusterFlags,
                       "time within which a node must answer a request (default 1s, or the target file's)"},

@@ -21,13 +21,14 @@ namespace harness {
 
 using Millis = std::chrono::milliseconds;
 
-// How long messages and syncs take in the simulated world while there is no fault.
+// How the simulated world begins, and how long its messages and syncs take while there is no fault.
 struct WorldSettings {
   std::chrono::microseconds shortest_latency{200};
   std::chrono::microseconds longest_latency{2'000};
   std::chrono::microseconds shortest_sync{100};
   std::chrono::microseconds longest_sync{2'000};
-  sim::Share drawn;  // the share of messages and disk syncs with random latency; the others take the minimum
+  sim::Share drawn;            // the share of messages and disk syncs with random latency; the others take the minimum
+  bool starts_formed = false;  // the nodes begin with the data of a formed cluster (session/formed_cluster.h)
   friend bool operator==(const WorldSettings&, const WorldSettings&) = default;
 };
 
@@ -172,6 +173,7 @@ bool compares_replicas(const RunSettings& settings, const System& system);
 
 // Returns the variant of the register workload to use with these cluster settings.
 workloads::Registers registers(const ClusterSettings& cluster);
+inline bool starts_formed(const RunSettings& settings) { return settings.sim && settings.world.starts_formed; }
 inline bool client_driven(const RunSettings& settings) { return settings.coordination == Coordination::kClient; }
 
 // The part of the settings that the nemesis needs.

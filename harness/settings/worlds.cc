@@ -79,7 +79,7 @@ Worlds worlds_of_servers() {
   worlds.real.lacks[Feature::kCrashPoints] = "a crash at a system call needs --sim";
   worlds.real.lacks.insert(kNoTriggers);
   worlds.real.idle_flags = worlds.simulated.idle_flags = {{"send-ahead", "gets one request at a time"}};
-  for (const char* flag : {"sim-latency", "sim-sync", "sim-drawn"})
+  for (const char* flag : {"sim-latency", "sim-sync", "sim-drawn", "sim-formed"})
     worlds.real.idle_flags[flag] = "is not simulated without --sim";
   return worlds;
 }
@@ -121,6 +121,8 @@ Checked check_feature(Feature feature, const RunSettings& settings, const System
 }
 
 Checked check_world(const RunSettings& s, const System& system) {
+  if (starts_formed(s) && !system.can(Capability::kBlackBox))
+    return std::unexpected(fmt::format("--sim-formed needs a store from a target file, and {} is not one", s.target));
   if (s.sim && !system.can(Capability::kSimulation))
     return std::unexpected(fmt::format("--sim: the target is {}, whose nodes cannot be simulated", s.target));
   const std::pair<Feature, bool> wanted[] = {{Feature::kUpgrade, !s.upgrade_from.empty()},

@@ -5,11 +5,6 @@ add_library(harness_systems STATIC
   client.cc
   cluster_settings.cc
   dump_json.cc
-  dynamo/dynamo.cc
-  dynamo/dynamo_reply.cc
-  dynamo/dynamo_ring.cc
-  dynamo/dynamo_routing.cc
-  dynamo/dynamo_script.cc
   model_program.cc
   program/maelstrom.cc
   program/client_channel.cc
@@ -23,13 +18,9 @@ add_library(harness_systems STATIC
   segregated_cart.cc
   definite_errors.cc
   reply.cc
-  system.cc
-  dynamo/dynamo_admin.cc)
+  system.cc)
 cold_sources(harness_systems
   all.cc
-  dynamo/bugs.cc
-  dynamo/dynamo_inspector.cc
-  dynamo/settings.cc
   http_wire.cc
   program/json_dumps.cc
   program/program_target.cc

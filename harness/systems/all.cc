@@ -10,8 +10,8 @@
 
 #include "harness/base/program.h"
 #include "harness/base/system_calls.h"
-#include "harness/systems/dynamo/dynamo.h"
-#include "harness/systems/dynamo/settings.h"
+#include "harness/dynamo/system/dynamo.h"
+#include "harness/dynamo/system/settings.h"
 #include "harness/systems/program/maelstrom.h"
 #include "harness/systems/program/program_target.h"
 #include "harness/systems/redis/redis.h"

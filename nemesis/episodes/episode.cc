@@ -70,7 +70,27 @@ FaultEvent& Episode::add(Id action, Nodes target) {
   return plot.faults.emplace_back(event_of(plot.length, action, std::move(target)));
 }
 
+// The victim stays among the nodes that are hit, if it has a name. A placeholder can stand only for a single node.
+FaultEvent Episode::as_flags_say(FaultEvent fault) {
+  const auto victims_first = [this](const Nodes& hit) {
+    Nodes order = shuffled(nodes, random);
+    std::ranges::stable_partition(order, [&hit](const auto& node) { return std::ranges::contains(hit, node); });
+    return order;
+  };
+  if (const std::string& targets = store.run.kill_targets; fault.action == Id::kKill && !targets.empty()) {
+    const size_t count = nodes_to_kill(targets, nodes.size());
+    if (fault.nodes.size() < count) fault.nodes = victims_first(fault.nodes);
+    fault.nodes.resize(count);
+  }
+  if (fault.action != Id::kPartition || store.run.partition_shape.empty()) return fault;
+  const std::vector<std::string_view> shapes = possible_shapes(store.run);
+  if (fault.cuts.empty() && std::ranges::contains(shapes, "isolate-one")) return fault;
+  const Nodes order = victims_first(fault.sides.empty() ? victims_ : fault.sides.front());
+  return partition_in_shape(shapes[random.below(shapes.size())], order, random);
+}
+
 void Episode::on_message(FaultEvent fault, Trigger trigger) {
+  fault = as_flags_say(std::move(fault));
   fault.at = plot.length;
   fault.trigger = std::move(trigger);
   plot.faults.push_back(std::move(fault));
@@ -78,6 +98,7 @@ void Episode::on_message(FaultEvent fault, Trigger trigger) {
 
 void Episode::begin(FaultEvent fault) {
   if (info(fault.action).operands == Action::Operands::kNodes && fault.nodes.empty()) return;
+  fault = as_flags_say(std::move(fault));
   const auto is_named = [&fault](std::string_view name) { return aims_at(fault, name); };
   if (is_named(kSender) || is_named(kReceiver)) {
     // A partition replaces the one before, so a majority is left however many there are.

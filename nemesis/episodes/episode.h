@@ -15,55 +15,57 @@ class Episode;
 
 // A row says what it is and what it needs in these terms. It can be chosen if the store, and the rows that the episode
 // has so far, are all that it needs.
-enum Trait : unsigned {
+using Traits = uint64_t;
+enum Trait : Traits {
   // Of the store:
-  kPeers = 1U << 0,       // it has two nodes or more
-  kThree = 1U << 1,       // three or more
-  kFour = 1U << 2,        // four or more
-  kElects = 1U << 3,      // its leader can be found
-  kSteps = 1U << 4,       // the steps of a takeover are known
-  kCrashes = 1U << 5,     // kills or power cuts are allowed
-  kDurable = 1U << 6,     // all its nodes may crash
-  kSites = 1U << 7,       // its crash points are known
-  kFirstSites = 1U << 8,  // so are those of its first start, and no episode has come before
-  kAges = 1U << 9,        // it allows long outages, and no episode has come before
-  kIsolates = 1U << 10,   // it promises isolation of transactions
+  kPeers = 1ULL << 0,       // it has two nodes or more
+  kThree = 1ULL << 1,       // three or more
+  kFour = 1ULL << 2,        // four or more
+  kElects = 1ULL << 3,      // its leader can be found
+  kSteps = 1ULL << 4,       // the steps of a takeover are known
+  kCrashes = 1ULL << 5,     // kills or power cuts are allowed
+  kDurable = 1ULL << 6,     // all its nodes may crash
+  kSites = 1ULL << 7,       // its crash points are known
+  kFirstSites = 1ULL << 8,  // so are those of its first start, and no episode has come before
+  kAges = 1ULL << 9,        // it allows long outages, and no episode has come before
+  kIsolates = 1ULL << 10,   // it promises isolation of transactions
   // Of the fault:
-  kLasts = 1U << 11,    // it is in force for a while, so another can come on top
-  kStalls = 1U << 12,   // the victim answers late
-  kEnds = 1U << 13,     // it ends processes
-  kLocal = 1U << 14,    // it can affect all nodes at once
-  kCatches = 1U << 15,  // it can wait for a message
-  kOpen = 1U << 16,     // any preparation and sequel suit it
-  kHasVictim = 1U << 17,
-  kActsAlone = 1U << 18,  // it has an effect even without clients
+  kLasts = 1ULL << 11,    // it is in force for a while, so another can come on top
+  kStalls = 1ULL << 12,   // the victim answers late
+  kEnds = 1ULL << 13,     // it ends processes
+  kLocal = 1ULL << 14,    // it can affect all nodes at once
+  kCatches = 1ULL << 15,  // it can wait for a message
+  kOpen = 1ULL << 16,     // any preparation and sequel suit it
+  kHasVictim = 1ULL << 17,
+  kActsAlone = 1ULL << 18,  // it has an effect even without clients
   // Of the victim:
-  kKnown = 1U << 19,  // it is known before the fault begins
-  kSome = 1U << 20,   // so it is, and other nodes are spared
-  kNamed = 1U << 21,  // it is one node with a name
-  kNew = 1U << 22,    // it is whichever node takes over
+  kKnown = 1ULL << 19,  // it is known before the fault begins
+  kSome = 1ULL << 20,   // so it is, and other nodes are spared
+  kNamed = 1ULL << 21,  // it is one node with a name
+  kNew = 1ULL << 22,    // it is whichever node takes over
   // Of the episode:
-  kFollows = 1U << 23,  // the one before has only just ended
+  kFollows = 1ULL << 23,  // the one before has only just ended
   // Of the store again:
-  kAlone = 1U << 24,  // it has one node, and the seed several episodes
+  kAlone = 1ULL << 24,  // it has one node, and the seed several episodes
   // Of --aim, which allows all of these if it is not given:
-  kAtOne = 1U << 25,
-  kAtLeader = 1U << 26,
-  kAtMinority = 1U << 27,
-  kAtAll = 1U << 28,
-  kAtAny = 1U << 29,  // nodes other than the victim may have faults too, or there may be no victim
+  kAtOne = 1ULL << 25,
+  kAtLeader = 1ULL << 26,
+  kAtMinority = 1ULL << 27,
+  kAtAll = 1ULL << 28,
+  kAtAny = 1ULL << 29,  // nodes other than the victim may have faults too, or there may be no victim
   // Of the store again:
-  kThreads = 1U << 30,  // its threads may be stalled
-  kRoles = 1U << 31,    // it is an application, whose nodes run different programs
+  kThreads = 1ULL << 30,     // its threads may be stalled
+  kRoles = 1ULL << 31,       // it is an application, whose nodes run different programs
+  kAtMajority = 1ULL << 32,  // only if --aim says so
 };
 
 struct Row {
   std::string_view name;
   int weight;                // how many cards it has in its deck (deck.h)
   std::string_view nemesis;  // which --nemesis must allow; or empty
-  unsigned needs;
+  Traits needs;
   void (*write)(Episode&);
-  unsigned is = 0;
+  Traits is = 0;
 };
 extern const std::span<const Row> kFaults, kThreadFaults, kConnectionFaults, kVictims, kPreparations, kSecondFaults,
     kSequels, kLoads;
@@ -120,6 +122,8 @@ class Episode {
   void finish();  // after a disk error, a store may refuse to work until it is restarted
 
  private:
+  FaultEvent as_flags_say(FaultEvent fault);  // with the victims of --kill, or in a shape of --partition
+
   Nodes victims_;
   bool has_named_leader_ = false, has_disk_error_ = false;
   TakeoverStep step_;

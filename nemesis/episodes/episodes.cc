@@ -21,13 +21,13 @@ bool is_of_first_start(const CrashSite& site) { return site.stage == CrashSite::
 std::array<std::span<const Row>, 3> fault_tables() { return {kFaults, kThreadFaults, kConnectionFaults}; }
 
 // The steps of a database are only the ends of silences, which may have other causes. So few of its episodes use them.
-unsigned traits_of(const EpisodeSettings& store, std::span<const Row> faults) {
+Traits traits_of(const EpisodeSettings& store, std::span<const Row> faults) {
   const bool uses_steps = !store.allows(kConnections) || faults.data() == kConnectionFaults.data();
   const size_t nodes = store.run.nodes.size();
   const bool has_roles = !store.run.roles.empty();
   const bool crashes = store.allows("kill") || store.allows("power-loss");
   const auto aims_at = [&aim = store.run.aim](std::string_view whom) { return aim.empty() || aim == whom; };
-  unsigned traits = 0;
+  Traits traits = 0;
   for (const auto& [trait, holds] :
        {std::pair(kPeers, nodes >= 2),
         {kAlone, nodes == 1 && store.episodes > 1},
@@ -44,15 +44,16 @@ unsigned traits_of(const EpisodeSettings& store, std::span<const Row> faults) {
         {kAtOne, aims_at("one") || (aims_at("minority") && (nodes < 4 || has_roles)) || (aims_at("all") && nodes == 1)},
         {kAtLeader, aims_at(kLeader)},
         {kAtMinority, aims_at("minority")},
+        {kAtMajority, store.run.aim == "majority"},
         {kAtAll, has_roles ? store.run.aim == "all" : aims_at("all")},
         {kAtAny, store.run.aim.empty()},
         {kThreads, store.stalls_threads()},
         {kIsolates, store.has_isolation}})
-    traits |= holds ? trait : 0U;
+    traits |= holds ? trait : Traits{};
   return traits;
 }
 
-Rows rows_that_fit(std::span<const Row> table, unsigned traits, const EpisodeSettings& store) {
+Rows rows_that_fit(std::span<const Row> table, Traits traits, const EpisodeSettings& store) {
   Rows rows;
   for (const Row& row : table) {
     const auto is_its_victim = [&](const Row& victim) { return (victim.needs & ~(traits | row.is)) == 0; };
@@ -81,7 +82,7 @@ struct Hand {
 // Each fault has decks of its own for the other rows, so that it soon meets all of them.
 Hand deal_hand(const Episode& e, uint64_t turn, std::span<const Row> faults) {
   const EpisodeSettings& store = e.store;
-  unsigned traits = traits_of(store, faults) | (e.follows_at_once ? kFollows : 0U);
+  Traits traits = traits_of(store, faults) | (e.follows_at_once ? kFollows : Traits{});
   // A line of an earlier episode may still wait for its message, and would then resume a node in a long outage.
   if (!e.plot.episodes.empty()) traits &= ~(kFirstSites | kAges);
   std::string deck;
@@ -165,7 +166,7 @@ Plot fill_time_limit(const EpisodeSettings& store, Episode& e, uint64_t turn) {
   return plot;
 }
 
-void add_possible_rows(const Row& fault, unsigned traits, const EpisodeSettings& store, PossibleRows& possible) {
+void add_possible_rows(const Row& fault, Traits traits, const EpisodeSettings& store, PossibleRows& possible) {
   std::set<const Row*> others;
   for (const Row* victim : rows_that_fit(kVictims, traits | fault.is | kFollows, store)) {
     others.insert(victim);
@@ -212,7 +213,7 @@ Plot draw_episodes(const EpisodeSettings& store) {
 PossibleRows possible_rows(const EpisodeSettings& store) {
   PossibleRows possible;
   for (const std::span<const Row> faults : fault_tables()) {
-    const unsigned traits = traits_of(store, faults);
+    const Traits traits = traits_of(store, faults);
     for (const Row* fault : rows_that_fit(faults, traits, store)) add_possible_rows(*fault, traits, store, possible);
   }
   if (possible.nemeses.contains("partition")) possible.nemeses.emplace("reset-connections");

@@ -36,6 +36,7 @@ void one_node(Episode& e) {
 void all_nodes(Episode& e) { e.aim_at(e.nodes); }
 // Of an even number it is half, which a careless program takes for a majority.
 void a_minority(Episode& e) { e.aim_at(choose(e.nodes, e.nodes.size() / 2, e.random)); }
+void a_majority(Episode& e) { e.aim_at(choose(e.nodes, e.nodes.size() / 2 + 1, e.random)); }
 
 void the_same_again(Episode& e) {
   if (e.victims().size() != 1) return one_node(e);
@@ -518,7 +519,7 @@ void waiting_clients(Episode& e) {
 
 // ---- The tables
 
-constexpr unsigned kUsual = kHasVictim | kOpen, kCutsOff = kUsual | kLasts | kActsAlone;
+constexpr Traits kUsual = kHasVictim | kOpen, kCutsOff = kUsual | kLasts | kActsAlone;
 
 // clang-format off
 constexpr Row kFaults[] = {
@@ -561,6 +562,7 @@ constexpr Row kVictims[] = {
   {"the leader",                   6, "",           kHasVictim | kElects | kAtLeader, the_leader, kKnown | kSome},
   {"the victim before",            8, "",           kHasVictim | kPeers | kFollows | kAtAny, the_same_again, kKnown | kSome},
   {"a minority",                   3, "",           kHasVictim | kFour | kAtMinority, a_minority, kKnown | kSome},
+  {"a majority",                   1, "",           kHasVictim | kThree | kAtMajority, a_majority, kKnown},
   {"all nodes",                    9, "",           kLocal | kDurable | kPeers | kAtAll, all_nodes, kKnown},
   {"each new leader",             20, "",           kCatches | kSteps | kAtLeader, new_leaders, kNew},
 };

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "nemesis/schedule_builder.h"
 
@@ -10,13 +11,10 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-size_t nodes_to_kill(const Settings& settings, Random& random) {
-  const size_t all = settings.nodes.size();
-  size_t count = 1;
-  const uint64_t drawn = random.below(3);
-  if (settings.kill_targets == "minority" || (settings.kill_targets.empty() && drawn == 1))
-    count = largest_minority(all);
-  if (settings.kill_targets == "all" || (settings.kill_targets.empty() && drawn == 2)) count = all;
+size_t draw_count(const Settings& settings, Random& random) {
+  const std::string_view drawn = std::array{"one", "minority", "all"}[random.below(3)];
+  const size_t count =
+      nodes_to_kill(settings.kill_targets.empty() ? drawn : settings.kill_targets, settings.nodes.size());
   return settings.max_lost_disks > 0 ? std::min(count, static_cast<size_t>(settings.max_lost_disks)) : count;
 }
 
@@ -29,7 +27,7 @@ void draw_kills(ScheduleBuilder& builder) {
   const Nodes nodes = builder.kills_lose_disks() ? builder.may_lose_disks() : settings.nodes;
   std::vector<Strike> kills;
   while (const std::optional<Span> span = track.next()) {
-    const size_t count = std::min(nodes_to_kill(settings, random), nodes.size());
+    const size_t count = std::min(draw_count(settings, random), nodes.size());
     Nodes victims =
         settings.kill_targets.empty() ? aimed(settings, nodes, count, random) : choose(nodes, count, random);
     if (builder.kills_lose_disks())
@@ -46,8 +44,7 @@ void draw_kills(ScheduleBuilder& builder) {
 std::string why_no_kill(const Settings& settings) {
   const std::string& targets = settings.kill_targets;
   if (settings.max_lost_disks == 0) return "";
-  const size_t count = settings.nodes.size();
-  const size_t lost = targets == "all" ? count : targets == "minority" ? largest_minority(count) : 1;
+  const size_t lost = nodes_to_kill(targets, settings.nodes.size());
   if (lost <= static_cast<size_t>(settings.max_lost_disks)) return "";
   return fmt::format("killing {} would lose the data of {} nodes at once, but the store tolerates at most {}", targets,
                      lost, settings.max_lost_disks);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "nemesis/partitions.h"
 #include "nemesis/schedule_builder.h"
 
 namespace nemesis {
@@ -17,11 +16,8 @@ void draw_long_outage(ScheduleBuilder& builder) {
   builder.add({{{3 * step, end - 4 * step}, settings.nodes}}, FaultEvent::Action::kPause, FaultEvent::Action::kResume);
   if (settings.nodes.size() == 1) return;
   workloads::Random random = random_of(kLongOutage, settings.seed);
-  Partition partition = isolate_one(shuffled(settings.nodes, random));
-  FaultEvent cut = event_of(step, FaultEvent::Action::kPartition);
-  cut.shape = "isolate-one";
-  cut.cuts = std::move(partition.cuts);
-  cut.sides = std::move(partition.sides);
+  FaultEvent cut = partition_in_shape("isolate-one", shuffled(settings.nodes, random), random);
+  cut.at = step;
   builder.add(std::move(cut));
   builder.add(event_of(end - step, FaultEvent::Action::kHeal));
 }

@@ -12,15 +12,6 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-Partition cut_in_shape(std::string_view shape, const Nodes& nodes, Random& random) {
-  if (shape == kLeader) return {};  // the runner finds the leader when the fault begins
-  if (shape == "isolate-one") return isolate_one(nodes);
-  if (shape == "halves") return halves(nodes);
-  if (shape == "majorities-ring") return majorities_ring(nodes);
-  if (shape == "bridge") return bridge(nodes);
-  return one_way(nodes, 1 + random.below(nodes.size() - 1));
-}
-
 std::string_view shape_for(const std::string& aim, std::string_view drawn) {
   if (aim == kLeader) return kLeader;
   if (aim == "one") return "isolate-one";
@@ -33,23 +24,15 @@ void draw_partitions(ScheduleBuilder& builder) {
   Random random = random_of("partition", settings.seed);
   Track track(settings, settings.interval / 4, settings.interval / 2, builder.repairs(), random);
   track.outlast_elections();
-  const std::vector<std::string> named = shapes_in(settings.partition_shape);
-  std::vector<std::string_view> shapes;
-  for (const PartitionShape& shape : partition_shapes()) {
-    const bool wanted = named.empty() || std::find(named.begin(), named.end(), shape.name) != named.end();
-    if (wanted && settings.nodes.size() >= least_nodes(shape.name)) shapes.push_back(shape.name);
-  }
+  const std::vector<std::string_view> shapes = possible_shapes(settings);
   while (const std::optional<Span> span = track.next()) {
     const std::string_view drawn = shapes[random.below(shapes.size())];
-    const std::string_view shape = named.empty() ? shape_for(settings.aim, drawn) : drawn;
+    const std::string_view shape = settings.partition_shape.empty() ? shape_for(settings.aim, drawn) : drawn;
     Nodes order = shuffled(settings.nodes, random);
     std::ranges::stable_partition(order,
                                   [&](const auto& node) { return std::ranges::contains(settings.aimed_nodes, node); });
-    Partition partition = cut_in_shape(shape, order, random);
-    FaultEvent start = event_of(span->from, Id::kPartition);
-    start.shape = shape;
-    start.cuts = std::move(partition.cuts);
-    start.sides = std::move(partition.sides);
+    FaultEvent start = partition_in_shape(shape, order, random);
+    start.at = span->from;
     builder.add(std::move(start));
     builder.add(event_of(span->to, Id::kHeal));
   }

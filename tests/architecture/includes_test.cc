@@ -92,12 +92,12 @@ TEST_F(PlantedTree, MembershipMayNotKnowTheReplicaThatUsesIt) {
 
 TEST_F(PlantedTree, TheRunnerMayNotKnowTheSimulatorOrAnInterfaceItsStores) {
   write("harness/simulation/world/world.h", "");
-  write("harness/systems/dynamo/dynamo.h", "");
+  write("harness/dynamo/system/dynamo.h", "");
   write("harness/run/context.cc", "#include \"harness/simulation/world/world.h\"\n");
-  write("harness/systems/system.h", "#include \"harness/systems/dynamo/dynamo.h\"\n");
-  write("harness/systems/all.cc", "#include \"harness/systems/dynamo/dynamo.h\"\n");
+  write("harness/systems/system.h", "#include \"harness/dynamo/system/dynamo.h\"\n");
+  write("harness/systems/all.cc", "#include \"harness/dynamo/system/dynamo.h\"\n");
   EXPECT_THAT(violations(), ElementsAre(HasSubstr("harness/run may not include harness/simulation/world"),
-                                        HasSubstr("harness/systems may not include harness/systems/dynamo")));
+                                        HasSubstr("harness/systems may not include harness/dynamo/system")));
 }
 
 TEST_F(PlantedTree, AnInstalledHeaderMayNotIncludeAChecker) {

@@ -11,7 +11,7 @@ namespace architecture {
 namespace {
 
 // The two halves of the kinds, and the protocols of particular stores.
-constexpr std::string_view kHomesOfKinds[] = {"checkers/kinds/", "harness/systems/dynamo/", "harness/systems/redis/",
+constexpr std::string_view kHomesOfKinds[] = {"checkers/kinds/", "harness/dynamo/system/", "harness/systems/redis/",
                                               "harness/systems/program/requests.cc",
                                               "harness/simulation/maelstrom/dialect.cc"};
 

@@ -31,7 +31,7 @@ TEST(TheHarness, MakesProcessesOnlyAsSubprocessesOrToIsolateThem) {
   EXPECT_THAT(files, testing::UnorderedElementsAre("base/subprocess.cc", "base/subreaper.cc",
                                                    "hosts/injector/clock_tracer.cc", "hosts/injector/sync_calls.cc",
                                                    "hosts/guard/mounts.cc", "hosts/local/namespace_host.cc",
-                                                   "reconcile/base/child.cc", "simulation/plugin/part_process.cc"));
+                                                   "reconcile/base/child.cc", "dynamo/plugin/part_process.cc"));
 }
 
 }  // namespace

@@ -6,11 +6,11 @@
 
 #include "harness/base/duration.h"
 #include "harness/base/signals.h"
+#include "harness/dynamo/system/bugs.h"
 #include "harness/report/terminal.h"
 #include "harness/search/fuzz/campaign.h"
 #include "harness/session/run.h"
 #include "harness/systems/all.h"
-#include "harness/systems/dynamo/bugs.h"
 #include "node/testing/bugs.h"
 #include "tests/bench/bench.h"
 #include "tests/bench/spent.h"

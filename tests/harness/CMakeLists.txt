@@ -1,7 +1,7 @@
 add_subdirectory(base)
 add_subdirectory(cli)
 add_subdirectory(hosts/injector)
-add_subdirectory(search/explore)
+add_subdirectory(dynamo/explore)
 add_subdirectory(search/fuzz)
 add_subdirectory(hosts/local)
 add_subdirectory(hosts/ssh)
@@ -17,7 +17,7 @@ add_executable(harness_test
   session/session_test.cc
   report/advice_test.cc
   report/check_progress_test.cc
-  search/fuzz/anomalies_test.cc
+  dynamo/search/anomalies_test.cc
   search/fuzz/campaign_test.cc
   search/fuzz/drawn_runs_test.cc
   search/shrink/legal_test.cc
@@ -51,11 +51,11 @@ add_executable(harness_test
   settings/hosts_flags_test.cc
   settings/foreign_store_test.cc
   session/results/store_test.cc
-  simulation/world/audit_test.cc
+  dynamo/simulation/audit_test.cc
   simulation/world/client_driven_test.cc
   simulation/world/event_queue_test.cc
-  simulation/world/redis_host_test.cc
-  simulation/world/redis_test.cc
+  dynamo/simulation/redis_host_test.cc
+  dynamo/simulation/redis_test.cc
   ../node/runtime/redis_server.cc
   simulation/world/simulated_run_test.cc
   report/story/messages_test.cc

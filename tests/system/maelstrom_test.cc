@@ -508,11 +508,10 @@ TEST_F(Beginner, SearchesWithTheFlagsOfAChallenge) {
 TEST_F(Beginner, SLOW_IsToldWhenAFindingNeedsAKill) {
   const std::string search =
       "fuzz --runs 1 --time-limit 3 --rate 5 --node-count 1 -w unique-ids --nemesis kill --nemesis-interval 1 "
-      "--shrink-time ";
-  for (const char* time : {"0s", "200ms"})
-    EXPECT_THAT(said(search + time, "seen.append(0); reply['id'] = len(seen)"),
-                HasSubstr("only when a node is killed"));
-  EXPECT_THAT(said(search + "0s", "reply['id'] = 1"),
+      "--shrink-time 10m";
+  EXPECT_THAT(said(search, "seen.append(0); reply['id'] = len(seen)"),
+              testing::AllOf(HasSubstr("(needs restart)"), HasSubstr("only when a node is killed")));
+  EXPECT_THAT(said(search, "reply['id'] = 1"),
               testing::AllOf(StartsWith("exit 1:"), Not(HasSubstr("only when a node is killed"))));
 }
 

@@ -24,7 +24,7 @@ constexpr std::chrono::seconds kLastLook{2};
 Startup::Status Startup::start_alike_nodes() {
   const std::vector<Host>& hosts = run_.environment.hosts.hosts();
   const auto nodes = static_cast<size_t>(run_.settings.nodes);
-  const bool one_by_one = run_.system.traits().starts_one_by_one;
+  const bool one_by_one = run_.system.traits().starts_one_by_one && !starts_formed(run_.settings);
   for (size_t i = 0; one_by_one && i < nodes; ++i) run_.roster.leave(hosts[i].name);
   for (size_t i = 0; i < nodes; ++i) {
     if (auto started = start_node(i); !started) return started;
@@ -143,7 +143,7 @@ std::vector<std::string> Startup::first_command(size_t node) {
 
 Startup::Status Startup::initialise() {
   const Launch first = run_.system.launch(run_.settings.cluster, run_.environment.hosts.hosts(), 0);
-  if (first.initialise.empty()) return {};
+  if (first.initialise.empty() || starts_formed(run_.settings)) return {};
   repeat(first.initialise, "initialises the cluster");
   Status made = await_one_command();
   if (!made && !run_.ended()) {  // find out which nodes do not answer, because the failed command does not say

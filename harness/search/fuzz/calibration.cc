@@ -136,7 +136,9 @@ Pace calibrate(RunSettings settings, const System& system) {
   };
   settings.given_faults = faults;
   WorkSoFar work{};
-  const auto measure = [&work, begin = calm_start_of(settings).length](checkers::Nanos time, uint64_t events) {
+  std::optional<uint64_t> started;
+  const auto measure = [&, begin = calm_start_of(settings).length](checkers::Nanos time, uint64_t events) {
+    started = started.value_or(events);
     for (size_t i = 0; i < work.size(); ++i) {
       if (time <= begin + i * kStretch) work[i] = static_cast<double>(events);
     }
@@ -145,6 +147,7 @@ Pace calibrate(RunSettings settings, const System& system) {
   if (!played) return {};
 
   Pace pace{.wrappers = played->wrappers, .has_threads = played->has_threads};
+  pace.work_of_start = started.value_or(played->events) - played->events_before_nodes;
   fit_load(work, *played, settings, settles, pace);
   for (const auto& [site, count] : count_calls(calls, *played)) {
     auto [point, maintenance, stage] = site;

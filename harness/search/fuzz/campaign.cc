@@ -129,9 +129,9 @@ class SeedSearch {
     return earlier;
   }
 
-  // Replays may simulate a third as much as the seeds. Beyond that, what looks like a new finding of this search counts
+  // Replays may do a third as much work as the seeds. Beyond that, what looks like a new finding of this search counts
   // as that. A known name is never trusted so, because a mistake would change the verdict.
-  bool may_replay() const { return replayed_time_ * 3 <= state_.virtual_time; }
+  bool may_replay() const { return work_of_replays_ * 3 <= work_; }
 
   void start_job(uint64_t seed, const std::string& earlier_crash = "") {
     if (!is_in_range(seed, settings_)) return;
@@ -196,11 +196,13 @@ class SeedSearch {
       FoundClass found = first_seen(report.failures[rank], seed);
       found.rank = rank;
       found.from = to_text(origin);
+      found.schedule = report.schedule;
       if (!report.crashes.empty()) found.crash = report.crashes[rank];
       if (!report.needed_faults.empty()) found.needed_faults = report.needed_faults[rank];
       count_failure(found);
     }
-    replayed_time_ += report.replayed_time;
+    work_ += report.work;
+    work_of_replays_ += report.work_of_replays;
     state_.continued_seeds += origin.empty() ? 0 : 1;
     if (memory_) memory_->learn(seed, origin, report.moments);
     for (const auto& [goal, seeds] : report.coverage) state_.coverage[goal] += seeds;
@@ -281,11 +283,11 @@ class SeedSearch {
   std::optional<SearchMemory> memory_;
   uint64_t next_seed_ = settings_.first_seed;  // for a new worker
   Children children_;
-  std::vector<Job> jobs_;                      // the job of each worker process, indexed by the worker's id
-  SeedSet finished_;                           // the finished seeds, stored as offsets from the first seed
-  Clock::duration naming_time_{0};             // of all workers together
-  std::chrono::nanoseconds replayed_time_{0};  // virtual, to name failures
-  bool is_refused_ = false;                    // state_.why_aborted says that the nodes cannot be simulated
+  std::vector<Job> jobs_;                    // the job of each worker process, indexed by the worker's id
+  SeedSet finished_;                         // the finished seeds, stored as offsets from the first seed
+  Clock::duration naming_time_{0};           // of all workers together
+  uint64_t work_ = 0, work_of_replays_ = 0;  // as in SeedReport, of all seeds
+  bool is_refused_ = false;                  // state_.why_aborted says that the nodes cannot be simulated
   CampaignState state_;
 };
 

@@ -42,7 +42,8 @@ struct FoundClass {
   std::filesystem::path folder;
   std::string crash = {};  // how a node of a user's program ended in `first_seed`, with the end of its log
   std::string from = {};   // the origin of `first_seed`, as for --from
-  // The faults that naming has left of that seed. A search.json does not keep them.
+  // The whole schedule of that seed, and the faults that naming has left of it. A search.json keeps neither.
+  std::string schedule = {};
   std::optional<Experiment> needed_faults = {};
 };
 
@@ -125,6 +126,7 @@ std::vector<nemesis::OperationEvent> lines_of_events(const std::vector<int64_t>&
                                                      const nemesis::Schedule& schedule);
 
 struct ShrinkResult {
+  FailureClass failure;  // with the faults that it needs, if those are known by now
   Smallest smallest;
   std::string explanation;  // the checker's explanation of why the shrunk run fails; empty after ctrl-C
 };

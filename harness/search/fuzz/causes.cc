@@ -4,6 +4,7 @@
 #include <functional>
 #include <ranges>
 
+#include "harness/base/signals.h"
 #include "harness/search/fuzz/naming.h"
 #include "harness/search/fuzz/symptoms.h"
 
@@ -101,6 +102,18 @@ std::vector<NamedFinding> findings_of(Replays& replays, const EarlierFindings& e
 
 bool has_effects_of(const FailureClass& name, const RunSettings& settings, const Played& played) {
   return name.needs && RunEffects(Experiment::of(settings), settings, played).has_all(*name.needs);
+}
+
+FailureClass with_needs(const FailureClass& failure, const RunSettings& run, const System& system) {
+  if (failure.needs || !symptom_of(failure)) return failure;
+  const auto played = play(run, system);
+  if (!played) return failure;
+  FailureClass named = failure;
+  named.symptom = Symptom::kOther;
+  Replays replays(run, system, *played);
+  if (replays.original().failure_like(named) == nullptr) return failure;
+  named.needs = Naming(replays, replays.original(), named).find_needs();
+  return Signals::interrupted() ? failure : named;
 }
 
 NamedFinding with_needed_faults(const RunSettings& run, const FailureClass& name, const System& system) {

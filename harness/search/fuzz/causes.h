@@ -1,4 +1,4 @@
-// Tells apart the bugs that one run of a database shows, so that a known one does not hide another
+// Tells apart the bugs that one run shows, so that a known one does not hide another
 // (docs/reference/searches.md).
 #pragma once
 
@@ -27,6 +27,9 @@ std::vector<NamedFinding> findings_of(Replays& replays, const EarlierFindings& e
 
 // Whether the run has all effects that the name needs. This takes no replay, and does not show that they did any harm.
 bool has_effects_of(const FailureClass& name, const RunSettings& settings, const Played& played);
+
+// The name of a failure that `run` shows, for a store whose symptoms are kOther. It is unchanged after ctrl-C.
+FailureClass with_needs(const FailureClass& failure, const RunSettings& run, const System& system);
 
 // Runs `run`, which has the finding `name`, and leaves out the faults that this does not need. The checker and the
 // anomaly of the result are those of the remaining run.

@@ -45,7 +45,7 @@ nemesis::EpisodeSettings episode_settings(const RunSettings& settings, const Swa
   usual.insert(usual.end(), frame.beside_all.begin(), frame.beside_all.end());
   s.nemeses = frame.nemeses.empty() ? usual : frame.nemeses;
   s.cluster.spares = spares_needed(s);
-  if (frame.flags.contains("aim")) s.aim = frame.flags.at("aim");
+  (void)read_flags(frame.flags, s);
   const checkers::Guarantees& declared = s.cluster.declared;
   const bool may_lose = declared.may_lose && (declared.may_lose_at_kill || conditions_of(s).power_cuts);
   nemesis::EpisodeSettings store{.run = nemesis_settings(s),
@@ -66,10 +66,8 @@ nemesis::EpisodeSettings episode_settings(const RunSettings& settings, const Swa
 
 std::string flag_against_episodes(const SwarmFrame& frame) {
   for (const auto& [name, value] : frame.flags) {
-    if (name.starts_with("require-") || (name == "aim" && value == "majority")) return name;
-    for (const char* each : {"nemesis-interval", "fault-length", "partition", "kill", "custom"}) {
-      if (name == each) return name;
-    }
+    if (name.starts_with("require-") || name == "nemesis-interval" || name == "fault-length" || name == "custom")
+      return name;
   }
   return "";
 }

@@ -13,8 +13,8 @@ namespace harness {
 nemesis::EpisodeSettings episode_settings(const RunSettings& settings, const SwarmFrame& frame, const System& system,
                                           std::vector<std::string> usual);
 
-// The flag that keeps all seeds from having episodes, because it says when or where faults come, or demands answers
-// whatever they do. Empty if there is none.
+// The flag that keeps all seeds from having episodes, because it says when faults come, asks for faults that no row
+// has, or demands answers whatever they do. Empty if there is none.
 std::string flag_against_episodes(const SwarmFrame& frame);
 
 // Gives the run its episodes, and returns true. But if such a flag rules them out, it leaves the faults to the nemeses,

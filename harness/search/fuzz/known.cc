@@ -69,6 +69,10 @@ bool KnownFindings::matches(const std::string& line, const FailureClass& failure
   return !failure.is_unnamed() && std::ranges::any_of(names, std::bind_front(fits_line, line));
 }
 
+bool KnownFindings::names_faults() const {
+  return std::ranges::any_of(lines, [](const std::string& line) { return line.contains(kNeeds); });
+}
+
 bool KnownFindings::lists(const std::string& name) const {
   return std::ranges::any_of(lines, [&name](const std::string& line) { return fits_line(line, name); });
 }

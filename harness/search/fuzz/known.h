@@ -27,6 +27,7 @@ struct KnownFindings {
   static std::expected<KnownFindings, std::string> read(const std::filesystem::path& file);
   static bool matches(const std::string& line, const FailureClass& failure);
   bool has(const FailureClass& failure) const;  // never for one that is unnamed
+  bool names_faults() const;                    // some line says what its finding needs
   bool lists(const std::string& name) const;
 };
 

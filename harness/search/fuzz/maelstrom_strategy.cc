@@ -3,13 +3,10 @@
 
 #include <algorithm>
 
-#include "harness/search/fuzz/campaign.h"
 #include "harness/search/fuzz/episodes.h"
 #include "harness/search/fuzz/pace.h"
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/search/fuzz/strategy.h"
-#include "harness/session/possible_faults.h"
-#include "harness/session/results/artifacts.h"
 #include "nemesis/episodes/deck.h"
 #include "nemesis/track.h"
 
@@ -95,29 +92,6 @@ void draw_for_elections(RunSettings& s, const SwarmFrame& frame, const System& s
   spread_over_the_run(between(15, 60, random), s);
 }
 
-bool ends_a_node(const nemesis::FaultEvent& fault) {
-  return nemesis::kills(fault.action) || nemesis::wipes(fault.action);
-}
-
-// Shrinking removes the kills that a failure does not need. If it did not get so far, the seed runs again without any.
-bool needs_a_kill(const FoundClass& found, const CampaignSettings& settings, const SearchStrategy& strategy) {
-  if (found.smallest) {
-    const auto& faults = found.smallest->schedule.faults;
-    if (std::none_of(faults.begin(), faults.end(), ends_a_node)) return false;
-    if (!found.smallest->interrupted && found.smallest->time < settings.shrink_time) return true;
-  }
-  if (!found.problem.empty()) return false;
-  RunSettings run = draw_swarm(settings.frame, strategy, found.first_seed);
-  auto faults = schedule_of(run);
-  if (!faults || std::none_of(faults->faults.begin(), faults->faults.end(), ends_a_node)) return false;
-  const auto with = play(run, strategy.system());
-  if (!with) return false;
-  run.schedule = executed_schedule(run, with->history, with->faults);
-  std::erase_if(run.schedule->faults, ends_a_node);
-  const auto without = play(run, strategy.system());
-  return without && std::count(without->failures.begin(), without->failures.end(), found.failure) == 0;
-}
-
 bool has_carts(const SwarmFrame& frame) { return usage_of(workloads::data_of(frame.workload)).has_tags; }
 
 class MaelstromStrategy : public SearchStrategy {
@@ -168,10 +142,10 @@ class MaelstromStrategy : public SearchStrategy {
     return !may_be_unhurt && SearchStrategy::lacks_evidence(result, settings);
   }
 
-  std::vector<std::string> remarks(const FoundClass& found, const CampaignSettings& settings) const override {
-    if (has_carts(settings.frame) || settings.frame.flags.contains("storage") || !needs_a_kill(found, settings, *this))
-      return {};
-    return {fmt::format("The finding \"{}\" occurs only when a node is killed.", to_text(found.failure)),
+  std::vector<std::string> remarks(const FailureClass& found, const SwarmFrame& frame) const override {
+    const bool needs_kill = found.needs && found.needs->contains({Need::Kind::kRestart});
+    if (!needs_kill || has_carts(frame) || frame.flags.contains("storage")) return {};
+    return {fmt::format("The finding \"{}\" occurs only when a node is killed.", title_of(found)),
             "The Gossip Glomers challenges do not require nodes to survive that; they use only --nemesis partition."};
   }
 

@@ -13,9 +13,9 @@
 
 #include "checkers/history.h"
 #include "checkers/verdict.h"
+#include "harness/dynamo/search/combinations.h"
 #include "harness/hosts/guard/file_guard.h"
 #include "harness/hosts/injector/file_effect.h"
-#include "harness/search/fuzz/combinations.h"
 #include "harness/search/fuzz/failure.h"
 #include "harness/session/run_error.h"
 #include "harness/settings/settings.h"

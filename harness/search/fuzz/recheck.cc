@@ -70,7 +70,7 @@ std::string missing_evidence(const checkers::Judgement& judgement, const std::ve
 // The failures have the names that a search would give them.
 std::vector<FailureClass> named_failures(const RunSettings& settings, const System& system, const Played& played,
                                          const KnownFindings& known) {
-  if (!search_strategy(system)->learns()) return without_consequences(played);
+  if (!search_strategy(system)->names_each_seed(known)) return without_consequences(played);
   std::vector<FailureClass> failures;
   Replays replays(settings, system, played);
   for (const NamedFinding& finding : findings_of(replays, {known})) failures.push_back(finding.failure);

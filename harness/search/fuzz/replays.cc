@@ -32,7 +32,7 @@ const Replay& Replays::of(Experiment experiment) {
   const auto spares = [&experiment](const FileEffect& each) { return experiment.spared.contains(need_of(each)); };
   auto played = play(experiment.applied_to(settings_), system_, {.spares = spares});
   if (!played) return add(experiment, nullptr);
-  virtual_time_ += played->virtual_time;
+  work_ += played->events;
   if (nemesis::leaves_disk_error(experiment.faults) && !nemesis::leaves_disk_error(faults))
     std::erase_if(played->failures, is_outage);
   return add(experiment, &*played);
@@ -42,7 +42,7 @@ const Replay& Replays::add(const Experiment& experiment, const Played* played) {
   static const Played kNothing;
   const Played& run = played != nullptr ? *played : kNothing;
   return results_.emplace_back(RunEffects(experiment, settings_, run), StandIns(experiment, settings_, run),
-                               with_symptoms(run), played != nullptr,
+                               with_symptoms(run, system_), played != nullptr,
                                run.history.phase_time(checkers::kTour).has_value());
 }
 

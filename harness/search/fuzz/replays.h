@@ -1,4 +1,4 @@
-// Replays one run of a database with other faults, and remembers the results.
+// Replays one run with other faults, and remembers the results.
 #pragma once
 
 #include <list>
@@ -28,7 +28,7 @@ class Replays {
   const Replay& original() const { return results_.front(); }
   // A correct store must pass every replay, so faults that need the missing ones are left out too.
   const Replay& of(Experiment experiment);
-  std::chrono::nanoseconds virtual_time() const { return virtual_time_; }  // of the replays so far
+  uint64_t work() const { return work_; }  // the sum of Played::events of the replays so far
 
  private:
   const Replay& add(const Experiment& experiment, const Played* played);
@@ -36,7 +36,7 @@ class Replays {
   const RunSettings& settings_;
   const System& system_;
   std::list<Replay> results_;
-  std::chrono::nanoseconds virtual_time_{0};
+  uint64_t work_ = 0;
 };
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// What the faults of a database's run did, and how to replay the run with fewer or weaker ones.
+// What the faults of a run did, and how to replay the run with fewer or weaker ones.
 #pragma once
 
 #include <map>

@@ -11,6 +11,7 @@
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/search/fuzz/strategy.h"
 #include "harness/search/fuzz/symptoms.h"
+#include "harness/session/results/artifacts.h"
 
 namespace harness {
 
@@ -75,8 +76,10 @@ std::string without_tabs(std::string text) {
   return text;
 }
 
-constexpr std::pair<const char*, std::string SeedReport::*> kTextsOfSeed[] = {
-    {"error", &SeedReport::error}, {"why_unknown", &SeedReport::why_unknown}, {"difference", &SeedReport::difference}};
+constexpr std::pair<const char*, std::string SeedReport::*> kTextsOfSeed[] = {{"error", &SeedReport::error},
+                                                                              {"schedule", &SeedReport::schedule},
+                                                                              {"why_unknown", &SeedReport::why_unknown},
+                                                                              {"difference", &SeedReport::difference}};
 constexpr std::pair<const char*, std::vector<std::string> SeedReport::*> kListsOfSeed[] = {
     {"not_tested", &SeedReport::not_tested},
     {"injected", &SeedReport::injected},
@@ -112,6 +115,7 @@ SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uin
 
   report.failures = played->failures;
   report.virtual_time = played->virtual_time;
+  report.work = played->events;
   report.evidence = evidence_of_seed(seed, *played, settings, strategy);
   report.why_unknown = lacking_evidence(played->judgement, settings, strategy);
   report.injected = injected_nemeses(*played, settings);
@@ -130,9 +134,12 @@ SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uin
   }
   // A seed that continues another is aimed at one moment, and need not give every checker something to check.
   if (!origin.empty()) std::erase_if(report.evidence, [](const auto& each) { return each.second.tested == 0; });
-  if (report.failures.empty() || !strategy.learns()) return report;
+  const bool is_named = !report.failures.empty() && strategy.names_each_seed(earlier.known);
+  if (is_named || seen.size() > classes)
+    report.schedule = nemesis::to_text(executed_schedule(settings, played->history, played->faults));
+  if (!is_named) return report;
   report.moments.clear();  // a replay of its beginning might only fail again
-  const std::vector<FailureClass> leading = leading_failures(with_symptoms(*played));
+  const std::vector<FailureClass> leading = leading_failures(with_symptoms(*played, system));
   if (!may_replay) {
     if (auto names = trusted_names(leading, *played, settings, earlier.found); !names.empty()) {
       report.failures = std::move(names);
@@ -158,7 +165,7 @@ SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uin
     report.needed_faults.push_back(Experiment::of(finding.run));
   }
   set_failures(std::move(named));
-  report.replayed_time = replays.virtual_time();
+  report.work_of_replays = replays.work();
   for (const auto& [account, time] : take_processor_times()) report.processor_times["replays"].used += time.used;
   report.stage = Signals::interrupted() ? kInterrupted : kDone;
   return report;
@@ -185,7 +192,8 @@ checkers::Value to_value(const SeedReport& report) {
                     {"times", std::move(times)},           {"evidence", std::move(evidence)}};
   value.set("moments", std::move(moments));
   value.set("needed_faults", std::move(needed));
-  value.set("replayed_nanoseconds", report.replayed_time.count());
+  value.set("work", static_cast<int64_t>(report.work));
+  value.set("work_of_replays", static_cast<int64_t>(report.work_of_replays));
   value.set("coverage", checkers::Map(report.coverage.begin(), report.coverage.end()));
   for (const auto& [name, text] : kTextsOfSeed) value.set(name, without_tabs(report.*text));
   for (const auto& [name, list] : kListsOfSeed)
@@ -197,7 +205,8 @@ SeedReport seed_report_in(const checkers::Value& value) {
   SeedReport report{std::stoull(value["seed"].string()), static_cast<SeedReport::Stage>(value["stage"].integer())};
   for (const checkers::Value& each : value["failures"].list()) report.failures.push_back(failure_in(each));
   for (const checkers::Value& each : value["needed_faults"].list()) report.needed_faults.push_back(experiment_in(each));
-  report.replayed_time = std::chrono::nanoseconds(value["replayed_nanoseconds"].integer());
+  report.work = static_cast<uint64_t>(value["work"].integer());
+  report.work_of_replays = static_cast<uint64_t>(value["work_of_replays"].integer());
   for (const checkers::Value& each : value["moments"].list()) report.moments.push_back(moment_in(each));
   report.virtual_time = std::chrono::nanoseconds(value["nanoseconds"].integer());
   for (const checkers::Value& each : value["times"].list()) {

@@ -40,8 +40,9 @@ struct SeedReport {
   std::string why_unknown = {};                // empty unless the run gave too little evidence to check some guarantee
   std::string difference = {};                 // how a second run of the seed differed from the first
   std::vector<std::string> crashes = {};       // for each of `failures`: how a user's program ended, or ""
+  std::string schedule = {};                   // as it was executed, if it may be the first with one of its failures
   std::vector<Experiment> needed_faults = {};  // for each of them, if replays have named it
-  std::chrono::nanoseconds replayed_time{0};   // the virtual time of those replays
+  uint64_t work = 0, work_of_replays = 0;      // Played::events of the seed, and of those replays
   SearchCoverage coverage = {};
   std::vector<RunMoment> moments = {};                                               // from which other seeds can go on
   std::vector<std::string> not_tested = {};                                          // what the checkers left out

@@ -86,8 +86,9 @@ void leave_faults_to_nemeses(RunSettings& s, const SwarmFrame& frame, const neme
   s.nemeses = some_of(frame.nemeses.empty() ? store.run.nemeses : frame.nemeses, random);
   if (!frame.nemeses.empty() || !uses("custom")) s.custom.clear();
   const Millis unit = nemesis::outlasting(store.election);
-  s.fault_length = unit * between(1, 4, random) / 2;
-  s.nemesis_interval = *s.fault_length + unit + 3 * store.may_lose;
+  s.fault_length = frame.flags.contains("fault-length") ? store.run.fault_length : unit * between(1, 4, random) / 2;
+  s.nemesis_interval =
+      frame.flags.contains("nemesis-interval") ? store.run.interval : *s.fault_length + unit + 3 * store.may_lose;
   const int rounds = uses("upgrade") ? 2 * s.nodes : between(2, 3, random) * (changes_members(s) ? 2 : 1);
   s.time_limit = frame.time_limit.value_or(s.nemesis_interval * std::max(2, rounds));
   s.ends_with_restart = uses("full-disk") || uses("disk");  // a store may refuse to work until then
@@ -134,15 +135,35 @@ std::optional<SwarmFrame> with_one_node(SwarmFrame frame, const RunSettings& s) 
   return frame;
 }
 
-// It has no restart, because a bad recovery is a finding, and no sign that the store needs more nodes.
-bool is_valid_without_faults(RunSettings s, const System& system) {
+// The work of the run's start, if a short run without faults is valid. It has no restart, because a bad recovery is a
+// finding, and no sign that the store needs more nodes.
+std::optional<uint64_t> start_of_valid_run(RunSettings s, const System& system) {
   using namespace std::chrono_literals;
   s.nemeses = {"none"};
   s.time_limit = 2s;
   s.rate = 40;
   s.convergence_limit = std::min<Millis>(s.convergence_limit, 1s);
-  const auto played = play(s, system);
-  return played && played->judgement.verdict == checkers::Verdict::kValid;
+  std::optional<uint64_t> started;
+  const auto note = [&started](checkers::Nanos, uint64_t events) { started = started.value_or(events); };
+  const auto played = play(s, system, {.on_progress = note});
+  if (!played || played->judgement.verdict != checkers::Verdict::kValid) return std::nullopt;
+  return started.value_or(played->events) - played->events_before_nodes;
+}
+
+// A formed cluster has been shut down once, and a new one has bugs of its own. So it must save much, and be right.
+// The files of an image or of a job may lie outside the data folders.
+bool pays_to_start_formed(RunSettings s, uint64_t work_of_start, const System& system) {
+  constexpr uint64_t kSlowStart = 20'000;  // system calls, about half a second
+  if (work_of_start < kSlowStart || !s.cluster.survives_kill() || !s.cluster.roles.empty() || system.traits().images)
+    return false;
+  s.world.starts_formed = true;
+  const std::optional<uint64_t> work = start_of_valid_run(s, system);
+  return work && *work < work_of_start / 2;
+}
+
+bool needs_first_start(const RunSettings& s) {
+  return nemesis::any_of(s.nemeses, &nemesis::Nemesis::needs_old_program) ||
+         std::ranges::any_of(listed_faults(s), nemesis::is_at_start, &nemesis::FaultEvent::action);
 }
 
 class ServerStrategy : public SearchStrategy {
@@ -231,9 +252,11 @@ class ServerStrategy : public SearchStrategy {
   bool simulates_real_failures() const override { return false; }
 
  private:
-  Pace calibrated(const SwarmFrame& frame, RunSettings calm) const {
-    calm.custom = maintenance_of(frame, calm);
-    Pace pace = calibrate(calm, system_);
+  Pace calibrated(const SwarmFrame& frame, const RunSettings& calm) const {
+    RunSettings maintained = calm;
+    maintained.custom = maintenance_of(frame, calm);
+    Pace pace = calibrate(maintained, system_);
+    pace.starts_formed = pays_to_start_formed(calm, pace.work_of_start, system_);
     if (may_cut_power(frame, calm)) return pace;
     std::erase_if(pace.crash_sites, [&frame](const nemesis::CrashSite& site) {
       return !allows(frame, "kill") ||
@@ -264,7 +287,7 @@ class ServerStrategy : public SearchStrategy {
     if (!alone) return nullptr;
     const auto calm = sample(*alone, {{"sim", ""}, {"seed", "1"}});
     if (!calm || declared_guarantees(*calm)->order != declared_guarantees(cluster)->order) return nullptr;
-    if (!is_valid_without_faults(*calm, system_)) return nullptr;
+    if (!start_of_valid_run(*calm, system_)) return nullptr;
     const Pace pace = calibrated(*alone, *calm);
     return pace.crash_sites.empty() ? nullptr : std::make_shared<Pace>(pace);
   }
@@ -285,6 +308,7 @@ class ServerStrategy : public SearchStrategy {
     const bool some_are_thin = system_.traits().nodes > 1;  // else a seed is cheap, and a long one is slow to shrink
     if (!add_episodes(s, frame, store, some_are_thin)) leave_faults_to_nemeses(s, frame, store, random);
     choose_keys_and_speeds(s, system_, random);
+    s.world.starts_formed = frame.pace.starts_formed && !needs_first_start(s);
     return s;
   }
 };

@@ -22,7 +22,7 @@ namespace {
 class LastSeconds {
  public:
   bool are_over() {
-    if (!end_ && Signals::interrupted()) end_ = std::chrono::steady_clock::now() + std::chrono::seconds(4);
+    if (!end_ && Signals::interrupted()) end_ = std::chrono::steady_clock::now() + std::chrono::seconds(3);
     return end_ && std::chrono::steady_clock::now() > *end_;
   }
 
@@ -79,7 +79,11 @@ void shrink_and_report(const FoundClass& found, const CampaignSettings& settings
     return shrink_run(needed.run, strategy, needed.failure, settings.shrink_time, found.folder,
                       [&](const Smallest& so_far) { report(report_of(so_far, true)); });
   });
-  if (result) return report(report_of(result->smallest, result->smallest.interrupted));
+  if (result) {
+    checkers::Value last = report_of(result->smallest, result->smallest.interrupted);
+    if (!found.failure.needs) last.set("failure", to_value(result->failure));
+    return report(last);
+  }
   if (!Signals::interrupted()) report(result.error());
 }
 
@@ -114,6 +118,7 @@ void shrink_class(FoundClass& found, const CampaignSettings& settings, const Sea
   while (children.any_running() && !last_seconds.are_over()) {
     for (const Children::Event& event : children.poll(Millis(100))) {
       if (event.report.is_map()) found.smallest = smallest_in(event.report);
+      if (event.report["failure"].is_map()) found.failure = failure_in(event.report["failure"]);
       if (event.report.is_string()) found.problem = event.report.string();
       is_complete = event.ended && event.ended->signal == 0 && event.ended->exit_code == 0;
       if (event.ended && event.ended->signal != 0)
@@ -121,7 +126,6 @@ void shrink_class(FoundClass& found, const CampaignSettings& settings, const Sea
     }
     show_progress();
   }
-  if (children.any_running()) found.problem = "its last run did not end within 4 s of ctrl-C";
   children.kill_all();
   // The child may have been ended while it wrote the files of its last run.
   if (found.smallest && !is_complete && !found.folder.empty()) {
@@ -130,7 +134,14 @@ void shrink_class(FoundClass& found, const CampaignSettings& settings, const Sea
              !is_complete && !std::filesystem::exists(found.folder / "schedule.txt", ignored)) {
     std::filesystem::remove_all(found.folder, ignored);
   }
-  if (std::error_code ignored; !std::filesystem::exists(found.folder, ignored)) found.folder.clear();
+}
+
+// If there was no time to run a finding once more, its schedule still replays it.
+void keep_at_least_schedule(FoundClass& found) {
+  if (std::error_code ignored; found.folder.empty() || std::filesystem::exists(found.folder, ignored)) return;
+  const auto schedule = nemesis::parse_schedule(found.schedule);
+  if (!Signals::interrupted() || found.schedule.empty() || !schedule || !keep_schedule(*schedule, found.folder))
+    found.folder.clear();
 }
 
 }  // namespace
@@ -162,13 +173,14 @@ void shrink_found(CampaignState& state, const CampaignSettings& settings, const 
   const bool wanted = settings.shrink_time.count() > 0 && !state.interrupted;
   LastSeconds last_seconds;
   for (FoundClass& found : state.found) {
-    if (last_seconds.are_over()) break;
     if (!found.problem.empty() || (!wanted && settings.directory.empty())) continue;
     if (!settings.directory.empty()) found.folder = settings.directory / folder_name(state.found, found);
-    shrink_class(found, settings, strategy, wanted && state.difference.empty() && !Signals::interrupted(), last_seconds,
-                 [&] {
-                   if (progress && wanted) progress(state, &found);
-                 });
+    const auto show_progress = [&] {
+      if (progress && wanted) progress(state, &found);
+    };
+    const bool shrinks = wanted && state.difference.empty() && !Signals::interrupted();
+    if (!last_seconds.are_over()) shrink_class(found, settings, strategy, shrinks, last_seconds, show_progress);
+    keep_at_least_schedule(found);
   }
   state.interrupted = state.interrupted || Signals::interrupted();
 }
@@ -242,9 +254,12 @@ std::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, 
     (void)keep(smallest.schedule);  // a lasting error shows at the end
   });
 
-  ShrinkResult result{with_short_header(shrunk), ""};
+  // Slow runs are named before they are shrunk. Where time was short, naming must not take longer than shrinking did.
+  constexpr int kRunsOfNaming = 40;
+  const bool can_name = !options.runs_are_slow && (!shrunk.unfinished || shrunk.runs >= kRunsOfNaming);
+  ShrinkResult result{can_name ? with_needs(failure, shrunk.settings, system) : failure, with_short_header(shrunk), ""};
   const Signals::LastWork last_work;  // an interrupted shrink also leaves a complete run
-  const auto small = play_and_keep(shrunk.settings, system, failure, directory, !shrunk.unfinished);
+  const auto small = play_and_keep(shrunk.settings, system, result.failure, directory, !shrunk.unfinished);
   if (small && options.runs_are_slow && !fails(*small)) return std::unexpected(no_replay);
   if (small) {
     result.explanation = first_witness(failure, small->judgement).proof.str("\n");

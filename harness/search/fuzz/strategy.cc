@@ -16,7 +16,7 @@ std::vector<std::string> nemeses_implied_by(const TypedFlags& flags) {
   for (const char* name : {"partition", "kill"}) {
     if (flags.contains(name)) names.emplace_back(name);
   }
-  if (flags.contains("aim")) names.emplace_back("pause");
+  if (flags.contains("aim") || flags.contains("fault-length")) names.emplace_back("pause");
   return names.empty() ? std::vector<std::string>{"none"} : names;
 }
 

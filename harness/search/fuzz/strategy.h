@@ -10,15 +10,14 @@
 #include <string>
 #include <vector>
 
+#include "harness/search/fuzz/known.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/swarm.h"
 #include "harness/search/shrink/shrink.h"
 
 namespace harness {
 
-struct CampaignSettings;
 struct ChildResult;
-struct FoundClass;
 struct SeedReport;
 
 class SearchStrategy {
@@ -41,21 +40,18 @@ class SearchStrategy {
 
   // What no seed tests, although other flags would.
   virtual std::vector<std::string> left_out(const SwarmFrame& /*frame*/) const { return {}; }
-  // Whether seeds continue earlier ones (memory.h), and findings are named after the faults that
-  // they need (causes.h). That is worth its cost only where a run takes long.
+  // Whether seeds continue earlier ones (memory.h). That is worth its cost only where a run takes long.
   virtual bool learns() const { return false; }
+  // Whether replays name the failures of every seed (causes.h). Otherwise no verdict depends on the faults that they
+  // need, and only the shrunk run of each finding is named.
+  bool names_each_seed(const KnownFindings& known) const { return learns() || known.names_faults(); }
 
   // ---- Generating a run: the two steps of draw_swarm()
 
   // Chooses settings at random. They may contradict each other; it is then called again.
   virtual RunSettings candidate(const SwarmFrame& frame, uint64_t seed, workloads::Random& random) const = 0;
-  // Changes valid settings into other valid ones. New random choices belong at the end of this function, so that they
-  // do not change the earlier choices of a seed.
-  virtual void vary(RunSettings& /*settings*/, const SwarmFrame& /*frame*/, workloads::Random& /*random*/) const {}
-
-  // Adjusts a run that has been given a long outage (outages.h).
-  virtual void prepare_outage(RunSettings& /*settings*/, const SwarmFrame& /*frame*/,
-                              workloads::Random& /*random*/) const {}
+  // They are then tried in this order. A new one belongs at the end, where it does not change a seed's other choices.
+  virtual std::vector<Variation> variations(const SwarmFrame& /*frame*/) const { return {}; }
 
   // ---- Interpreting a run
 
@@ -66,7 +62,7 @@ class SearchStrategy {
   // The failure of the store that may have ended a worker process in the middle of a run, if there is one.
   virtual std::optional<FailureClass> failure_of(const ChildResult& /*worker*/) const { return std::nullopt; }
   // Lines for the user about a failure that repeats.
-  virtual std::vector<std::string> remarks(const FoundClass& /*found*/, const CampaignSettings& /*settings*/) const {
+  virtual std::vector<std::string> remarks(const FailureClass& /*found*/, const SwarmFrame& /*frame*/) const {
     return {};
   }
 

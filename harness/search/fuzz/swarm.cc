@@ -1,8 +1,9 @@
 #include "harness/search/fuzz/swarm.h"
 
 #include <algorithm>
+#include <functional>
 
-#include "harness/search/fuzz/outages.h"
+#include "harness/search/fuzz/coverage.h"
 #include "harness/search/fuzz/strategy.h"
 #include "nemesis/long_outage.h"
 #include "nemesis/nemesis.h"
@@ -43,12 +44,21 @@ void draw_keys(RunSettings& s, const SwarmFrame& frame, Random& random) {
 RunSettings with_flags(RunSettings s, const SwarmFrame& frame) {
   (void)read_flags(frame.flags, s);
   use_disk_rules(s, frame);
+  if (s.given_faults) s.partition_shape = s.kill_targets = "";  // the lines have followed them already
   return s;
+}
+
+bool obeys(const RunSettings& s, const SwarmFrame& frame) {
+  return std::ranges::all_of(nemeses_of(s), std::bind_front(allows, std::cref(frame))) &&
+         (frame.workload.empty() || s.workload == frame.workload) &&
+         s.cluster.mode() == frame.mode.value_or(s.cluster.mode()) &&
+         s.time_limit == frame.time_limit.value_or(s.time_limit) && s.cluster.dynamo.plugin_file == frame.plugin_file &&
+         (frame.flags.empty() || all_flags(with_flags(s, frame)) == all_flags(s));
 }
 
 RunSettings draw_candidate(const SearchStrategy& strategy, const SwarmFrame& frame, uint64_t seed, Random& random) {
   RunSettings s = strategy.candidate(frame, seed, random);
-  if (std::ranges::count(s.nemeses, nemesis::kLongOutage) > 0) return with_long_outage(s, frame, strategy, random);
+  if (std::ranges::contains(s.nemeses, nemesis::kLongOutage)) stretch_to_outage(s, {frame, strategy.system(), random});
   s = with_flags(std::move(s), frame);
   s.cluster.spares = spares_needed(s);
   return s;
@@ -113,6 +123,27 @@ std::vector<std::string> some_of(std::vector<std::string> nemeses, Random& rando
   return nemeses;
 }
 
+void stretch_to_outage(RunSettings& s, const SeedChoices& choices) {
+  using namespace std::chrono_literals;
+  const auto& [frame, system, random] = choices;
+  constexpr double kMaxOperations = 400;
+  const double operations = std::min(kMaxOperations, s.rate * std::chrono::duration<double>(s.time_limit).count());
+  const RunSettings usual = std::exchange(s, simulated_run(system, s.workload));
+  std::tie(s.target, s.nodes, s.cluster, s.world) = std::tie(usual.target, usual.nodes, usual.cluster, usual.world);
+  std::tie(s.concurrency, s.keys, s.shape) = std::tie(usual.concurrency, usual.keys, usual.shape);
+  s.convergence_limit = usual.convergence_limit;
+  s.cluster.spares = 0;
+  s.nemeses = {std::string(nemesis::kLongOutage)};
+  // Each step lasts for some elections.
+  s.nemesis_interval = std::max({frame.pace.start + 3 * frame.pace.election, 2 * s.cluster.faults.elects_within,
+                                 one_of<Millis>({2s, 2s, 6s}, random)});
+  const Millis declared = system.traits().max_outage;
+  const auto length = one_of<Millis>({5min, 90min, 5h, 30h, 6 * 24h}, random);
+  s.time_limit = frame.time_limit.value_or(declared > Millis(0) ? std::min(length, declared) : length);
+  s.rate = operations / std::chrono::duration<double>(nemesis::kStepsWithLoad * s.nemesis_interval).count();
+  (void)read_flags(frame.flags, s);
+}
+
 void spread_over_the_run(int operations, RunSettings& s) {
   s.rate = operations / std::chrono::duration<double>(s.time_limit).count();
 }
@@ -171,13 +202,13 @@ RunSettings draw_swarm(const SwarmFrame& frame, const SearchStrategy& strategy, 
     s.cluster.seed = seed;
     // Picks new random settings if these contradict each other or leave no time for a fault.
     if (!is_possible(s, strategy.system())) continue;
-    RunSettings varied = s;
-    strategy.vary(varied, frame, random);
-    varied = with_flags(std::move(varied), frame);
-    if (frame.flags.empty() || is_possible(varied, strategy.system())) s = std::move(varied);
-    if (!is_seed_of_outage(s, frame, strategy.system())) return s;
-    RunSettings aged = with_long_outage(s, frame, strategy, random);
-    return is_possible(aged, strategy.system()) ? aged : s;
+    for (const Variation vary : strategy.variations(frame)) {
+      RunSettings varied = s;
+      if (vary(varied, {frame, strategy.system(), random}) && obeys(varied, frame) &&
+          is_possible(varied, strategy.system()))
+        s = std::move(varied);
+    }
+    return s;
   }
 }
 

@@ -36,6 +36,8 @@ struct Pace {
   bool has_threads = false;                          // as in Testbed::Work
   // Of a replicated database. By workload: the nodes that a new cluster can do without, one at a time.
   std::map<std::string, std::vector<std::string>> tours = {};
+  uint64_t work_of_start = 0;                   // of a database: the system calls of its first start
+  bool starts_formed = false;                   // it starts much sooner from the folders of a cluster that has formed
   std::shared_ptr<const Pace> alone = nullptr;  // its pace with one node, if it keeps its promises so
 };
 
@@ -58,6 +60,16 @@ struct SwarmFrame {
 
 // The lower bound for the randomly picked nemesis interval, which is the mean time between two faults of one kind.
 inline constexpr Millis kShortestInterval{100};
+
+// What a seed chooses from.
+struct SeedChoices {
+  const SwarmFrame& frame;
+  const System& system;
+  workloads::Random& random;
+};
+// A row of a strategy's table. It changes the run of some seeds, and returns whether this is one of them. It need not
+// look at the user's flags: a change is dropped if it contradicts them, or makes the run impossible.
+using Variation = bool (*)(RunSettings&, const SeedChoices&);
 
 // Returns random run settings, determined by `seed` and valid for `system`.
 RunSettings draw_swarm(const SwarmFrame& frame, const SearchStrategy& strategy, uint64_t seed);
@@ -90,6 +102,9 @@ void draw_latencies(RunSettings& settings, workloads::Random& random);
 // For nodes that answer at once: some seconds of many operations, and any faults that the frame and the store allow.
 void draw_load(RunSettings& settings, const SwarmFrame& frame, workloads::Random& random);
 void draw_nemeses(RunSettings& settings, const SwarmFrame& frame, const System& system, workloads::Random& random);
+// Turns the run into one with an outage of minutes to days (nemesis/long_outage.h), in place of its other faults. It
+// keeps its cluster, and about its number of operations.
+void stretch_to_outage(RunSettings& settings, const SeedChoices& choices);
 // Sets the rate at which so many operations fill the main phase.
 void spread_over_the_run(int operations, RunSettings& settings);
 

@@ -76,10 +76,11 @@ std::optional<Symptom> symptom_of(const FailureClass& failure) {
   return symptom_of_anomaly(anomaly);
 }
 
-std::vector<FailureClass> with_symptoms(const Played& played) {
+std::vector<FailureClass> with_symptoms(const Played& played, const System& system) {
   std::vector<FailureClass> all = without_consequences(played);
   for (FailureClass& each : all) {
     each.symptom = symptom_of(each);
+    if (each.symptom && !system.can(Capability::kBlackBox)) each.symptom = Symptom::kOther;
     if (each.symptom && each.symptom <= Symptom::kRepeated && is_only_a_wrong_sum(each, played))
       each.symptom = Symptom::kBadSum;
   }

@@ -1,4 +1,4 @@
-// Finds the symptoms of a database's run, which are the first half of the names of its findings.
+// Finds the symptoms of a run, which are the first half of the names of its findings.
 #pragma once
 
 #include <optional>
@@ -12,8 +12,9 @@ namespace harness {
 // Nothing for a crash or an assertion, whose signature is its name.
 std::optional<Symptom> symptom_of(const FailureClass& failure);
 
-// The failures of a run, each with its symptom.
-std::vector<FailureClass> with_symptoms(const Played& played);
+// The failures of a run, each with its symptom. Only those of a database get the words that all workloads have in
+// common. For other stores the checker's own words say more, so their symptom is kOther.
+std::vector<FailureClass> with_symptoms(const Played& played, const System& system);
 // One of those for each symptom that does not merely follow from another of the same run.
 std::vector<FailureClass> leading_failures(const std::vector<FailureClass>& all);
 

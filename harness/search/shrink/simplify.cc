@@ -5,9 +5,9 @@
 #include <map>
 #include <ranges>
 
+#include "harness/dynamo/system/settings.h"
 #include "harness/search/shrink/legal.h"
 #include "harness/settings/run_flags.h"
-#include "harness/systems/dynamo/settings.h"
 
 namespace harness::shrinking {
 namespace {

@@ -13,10 +13,10 @@
 
 #include "harness/base/assertion_files.h"
 #include "harness/base/program.h"
+#include "harness/dynamo/system/settings.h"
 #include "harness/hosts/local/local_hosts.h"
 #include "harness/hosts/real_fault.h"
 #include "harness/systems/all.h"
-#include "harness/systems/dynamo/settings.h"
 #include "nemesis/nemesis.h"
 
 namespace harness {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "harness/base/system_calls.h"
-#include "harness/systems/dynamo/settings.h"
+#include "harness/dynamo/system/settings.h"
 
 namespace harness {
 namespace {

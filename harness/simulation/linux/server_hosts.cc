@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/epoll.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -13,6 +14,7 @@
 
 #include "checkers/cluster/fault_effects.h"
 #include "checkers/findings/stored.h"
+#include "harness/base/read_file.h"
 #include "harness/hosts/images/launcher.h"
 #include "harness/virtual_time/uptime.h"
 #include "nemesis/connections.h"
@@ -197,6 +199,24 @@ std::vector<std::filesystem::path> ServerHosts::data_folders() const {
   std::vector<std::filesystem::path> folders;
   for (size_t i = 0; i < hosts_.size(); ++i) folders.push_back(sandbox_.disk_of(i, hosts_[i].name) / Disk::kData);
   return folders;
+}
+
+// Only inside the sandbox is an unprivileged harness the root of all files.
+Hosts::Status ServerHosts::run_tar(size_t node, std::vector<std::string> arguments, const Fd& archive) const {
+  const auto enter = [&] { return sandbox_.enter(node) && ::chdir(hosts_[node].directory.c_str()) == 0; };
+  const Fd errors(::memfd_create("errors", MFD_CLOEXEC));
+  arguments.insert(arguments.begin(), {"tar", "--file=-", "--numeric-owner"});
+  auto tar = Subprocess::start(arguments, {.input = archive.get(),
+                                           .output = archive.get(),
+                                           .errors = errors.get(),
+                                           .environment = {"TAR_OPTIONS"},
+                                           .search_path = true,
+                                           .before_exec = enter});
+  if (!tar) return std::unexpected(tar.error());
+  if (const auto started = tar->started(); !started) return std::unexpected(started.error().text);
+  if (const Subprocess::End end = tar->wait(); end.code == 0 && end.signal == 0) return {};
+  return std::unexpected(fmt::format("tar failed in the data folder of {}: {}", hosts_[node].name,
+                                     read_file(fmt::format("/proc/self/fd/{}", errors.get())).value_or("")));
 }
 
 std::vector<ProtectedPath> ServerHosts::protected_paths() const {

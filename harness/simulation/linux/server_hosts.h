@@ -86,7 +86,8 @@ class ServerHosts : public Hosts, public Io {
 
   std::filesystem::path assertions() const { return sandbox_.own_path(kAssertionsFolder); }  // as the harness sees it
   const FileGuard& guard() const { return sandbox_.guard(); }
-  std::vector<std::filesystem::path> data_folders() const;  // as the harness sees them
+  std::vector<std::filesystem::path> data_folders() const;                                   // as the harness sees them
+  Status run_tar(size_t node, std::vector<std::string> arguments, const Fd& archive) const;  // as in Testbed
   std::vector<Endpoint> listening(const std::string& node) const {
     return tcp_.listening(processes_.at(node).machine->ip);
   }

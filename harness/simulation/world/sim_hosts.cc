@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "checkers/cluster/fault_effects.h"
-#include "harness/simulation/plugin/isolated_part.h"
-#include "harness/simulation/world/redis_host.h"
+#include "harness/dynamo/plugin/isolated_part.h"
+#include "harness/dynamo/simulation/redis_host.h"
 #include "node/runtime/command_line.h"
 
 namespace harness::sim {

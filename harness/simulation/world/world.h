@@ -23,7 +23,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/simulation/world/audit.h"
+#include "harness/dynamo/simulation/audit.h"
+#include "harness/dynamo/simulation/quorums.h"
+#include "harness/dynamo/simulation/steady_cluster.h"
 #include "harness/simulation/world/budget.h"
 #include "harness/simulation/world/clock.h"
 #include "harness/simulation/world/disk.h"
@@ -32,9 +34,7 @@
 #include "harness/simulation/world/narrow_links.h"
 #include "harness/simulation/world/network.h"
 #include "harness/simulation/world/program.h"
-#include "harness/simulation/world/quorums.h"
 #include "harness/simulation/world/remembered.h"
-#include "harness/simulation/world/steady_cluster.h"
 #include "harness/simulation/world/world_setup.h"
 #include "node/change_log.h"
 #include "node/node.h"

@@ -45,7 +45,7 @@ const Command kCommands[] = {
       "--seed 1 --bin /bin/cat -w echo"}},
     {"fuzz",
      kOfSeeds,
-     {"", "-w register-delete", "--nemesis kill", kBroadcast, kTransactions, kLinKv,
+     {"", "-w register-delete", "-w counter", "--nemesis kill", kBroadcast, kTransactions, kLinKv,
       kBroadcast + " --require-msgs-per-op 9", kBroadcast + " --availability 0.5 --nemesis pause"}},
     {"up", kOfUp, {"", kBroadcast}},
 };
@@ -273,6 +273,20 @@ TEST(Flags, NemesesBesideAllAreKept) {
     EXPECT_THAT(outcome_of(command, "--nemesis all,none").error(), HasSubstr("none cannot be combined"));
     EXPECT_THAT(outcome_of(command, "--nemesis all,quake").error(), HasSubstr("unknown nemesis \"quake\""));
   }
+}
+
+// The others choose real processes, one given run, or its output. A search spells the modes as --mode.
+TEST(Flags, ASearchTakesEveryFlagOfRunThatChoosesSettingsFaultsOrLoad) {
+  CLI::App fuzz;
+  TypedFlags typed;
+  for (const FlagSet set : {kOfSeeds, kOfSearch}) add_flags(fuzz, set, typed);
+  std::vector<std::string_view> missing;
+  for (const RunFlag& flag : run_flags()) {
+    if (flag.write && fuzz.get_option_no_throw("--" + std::string(flag.name)) == nullptr) missing.push_back(flag.name);
+  }
+  EXPECT_THAT(missing, testing::UnorderedElementsAre("upgrade-from", "sim-drawn", "sim-formed", "experiment", "sloppy",
+                                                     "strict", "lin", "no-load", "live", "fail-fast", "scenario"));
+  EXPECT_THAT(outcome_of(kFuzz, kBroadcast + " --no-hints").error(), HasSubstr("--no-hints has no effect"));
 }
 
 TEST(Flags, ASearchInjectsNemesesBesideAll) {

@@ -2,9 +2,9 @@
 // only if no replica can have the write, and `info` whenever some replica may have the write.
 #include <gtest/gtest.h>
 
+#include "harness/dynamo/system/dynamo_script.h"
 #include "harness/run/clients/clients.h"
 #include "harness/systems/client.h"
-#include "harness/systems/dynamo/dynamo_script.h"
 #include "harness/systems/redis/redis_script.h"
 #include "tests/harness/run/fakes.h"
 

@@ -5,7 +5,7 @@
 
 #include <functional>
 
-#include "harness/systems/dynamo/dynamo_routing.h"
+#include "harness/dynamo/system/dynamo_routing.h"
 #include "tests/harness/systems/replies.h"
 
 namespace harness {

@@ -10,7 +10,7 @@
 #include "checkers/history_file.h"
 #include "checkers/judge/conclusion.h"
 #include "harness/base/signals.h"
-#include "harness/systems/dynamo/dynamo.h"
+#include "harness/dynamo/system/dynamo.h"
 
 namespace harness {
 namespace {

@@ -6,8 +6,8 @@
 #include <algorithm>
 
 #include "harness/base/shell.h"
-#include "harness/systems/dynamo/dynamo.h"
-#include "harness/systems/dynamo/settings.h"
+#include "harness/dynamo/system/dynamo.h"
+#include "harness/dynamo/system/settings.h"
 #include "harness/systems/program/maelstrom.h"
 #include "harness/systems/redis/redis.h"
 #include "tests/harness/run/fakes.h"

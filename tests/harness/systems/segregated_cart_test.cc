@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/systems/dynamo/dynamo_script.h"
+#include "harness/dynamo/system/dynamo_script.h"
 #include "tests/harness/systems/replies.h"
 
 namespace harness {

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "harness/dynamo/system/bugs.h"
+#include "harness/dynamo/system/settings.h"
 #include "harness/systems/all.h"
-#include "harness/systems/dynamo/bugs.h"
-#include "harness/systems/dynamo/settings.h"
 #include "tests/harness/systems/replies.h"
 
 namespace harness {

@@ -456,7 +456,7 @@ std::string test_name(const testing::TestParamInfo<Shown>& info) {
 
 INSTANTIATE_TEST_SUITE_P(Each, PlantedBugs, testing::ValuesIn(kShown), test_name);
 
-// The bugs of the Redis storage are tested in tests/harness/simulation/world/redis_host_test.cc.
+// The bugs of the Redis storage are tested in tests/harness/dynamo/simulation/redis_host_test.cc.
 TEST(PlantedBugsTable, EveryBugHasAScenarioThatShowsIt) {
   const auto of_core = [](const BugName& bug) { return !needs_redis(bug.bug) && !needs_real_files(bug.bug); };
   EXPECT_EQ(std::ssize(kShown), std::count_if(all_bugs().begin(), all_bugs().end(), of_core));

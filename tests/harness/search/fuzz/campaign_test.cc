@@ -4,9 +4,9 @@
 
 #include <set>
 
+#include "harness/dynamo/system/dynamo.h"
+#include "harness/dynamo/system/settings.h"
 #include "harness/settings/run_flags.h"
-#include "harness/systems/dynamo/dynamo.h"
-#include "harness/systems/dynamo/settings.h"
 #include "tests/harness/run/fakes.h"
 
 namespace harness {

@@ -5,12 +5,13 @@
 
 #include "checkers/formats/syntax/json.h"
 #include "harness/base/shell.h"
+#include "harness/dynamo/system/dynamo.h"
+#include "harness/search/fuzz/coverage.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/strategy.h"
 #include "harness/search/fuzz/swarm.h"
 #include "harness/session/results/artifacts.h"
 #include "harness/settings/run_flags.h"
-#include "harness/systems/dynamo/dynamo.h"
 #include "harness/systems/program/maelstrom.h"
 #include "harness/systems/program/program_target.h"
 #include "tests/harness/run/fakes.h"
@@ -140,6 +141,33 @@ TEST(DrawnRuns, OfATargetLeaveToTheNemesesWhatNoRowHasOrAFlagDecides) {
   EXPECT_EQ(with_episodes(frame), 0);
 }
 
+TEST(DrawnRuns, OfATargetKeepTheirEpisodesIfAFlagNamesShapesOrVictims) {
+  using enum nemesis::FaultEvent::Action;
+  const auto lines_of = [](nemesis::FaultEvent::Action action, const TypedFlags& flags) {
+    SwarmFrame frame;
+    frame.nemeses = {"partition", "kill"};
+    frame.flags = flags;
+    std::vector<nemesis::FaultEvent> lines;
+    for (const RunSettings& s : sixteen_seeds_of_a_target(1, frame)) {
+      EXPECT_FALSE(s.episodes.empty());
+      std::ranges::copy_if(listed_faults(s), std::back_inserter(lines),
+                           [&](auto& line) { return line.action == action; });
+    }
+    EXPECT_FALSE(lines.empty());
+    return lines;
+  };
+  for (const auto& line : lines_of(kPartition, {{"partition", "bridge"}})) EXPECT_EQ(line.shape, "bridge");
+  for (const auto& line : lines_of(kKill, {{"kill", "all"}})) EXPECT_EQ(line.nodes.size(), 3u);
+  for (const auto& line : lines_of(kKill, {{"kill", "one"}})) EXPECT_EQ(line.nodes.size(), 1u);
+  for (const auto& line : lines_of(kKill, {{"aim", "majority"}})) EXPECT_EQ(line.nodes.size(), 2u);
+}
+
+TEST(DrawnRuns, OfATargetLastForSeveralOfTheIntervalsThatAFlagGives) {
+  SwarmFrame frame;
+  frame.flags = {{"nemesis-interval", "60s"}};
+  for (const RunSettings& s : sixteen_seeds_of_a_target(1, frame)) EXPECT_GE(s.time_limit, 2 * s.nemesis_interval);
+}
+
 TEST(DrawnRuns, OfATargetHaveOnlyTheNemesesThatTheUserHasNamed) {
   SwarmFrame frame;
   frame.nemeses = {"partition"};
@@ -179,11 +207,30 @@ INSTANTIATE_TEST_SUITE_P(Each, DrawnRunsOfAProgram,
                                          "lin-kv", "txn-list-append", "txn-rw-register", "kafka", "retried-counter",
                                          "quorum-kv"));
 
+TEST(DrawnRuns, OfTheBuiltInStoreKeepTheFocusesThatFitTheFlags) {
+  const auto dynamo = make_dynamo("dynamo-node", "");
+  const auto strategy = search_strategy(*dynamo);
+  SwarmFrame frame;
+  frame.workload = "counter";
+  frame.nemeses = {"membership", "messages"};
+  frame.mode = Mode::kStrict;
+  int scenarios = 0;
+  for (uint64_t seed = 1; seed <= 200; ++seed) {
+    const RunSettings s = draw_swarm(frame, *strategy, seed);
+    scenarios += s.schedule ? 1 : 0;
+    ASSERT_EQ(s.workload, "counter");
+    ASSERT_EQ(s.cluster.mode(), Mode::kStrict);
+    for (const std::string& name : nemeses_of(s)) ASSERT_TRUE(allows(frame, name)) << name;
+  }
+  EXPECT_GE(scenarios, 10);
+}
+
 TEST(DrawnRuns, EverySeedObeysTheFlagsThatItSharesWithRun) {
   const auto dynamo = make_dynamo("dynamo-node", "");
   const auto strategy = search_strategy(*dynamo);
   SwarmFrame frame;
   frame.flags = {{"replicas", "2"}, {"read-quorum", "2"}, {"merge", "union"}, {"partition", "halves"}, {"aim", "one"}};
+  frame.flags.insert({{"storage", "lmdb"}, {"ring", "tokens:8"}, {"no-hints", ""}, {"coordination", "client"}});
   for (uint64_t seed = 1; seed <= 200; ++seed) {
     const std::vector<Flag> flags = all_flags(draw_swarm(frame, *strategy, seed));
     for (const auto& [name, value] : frame.flags)

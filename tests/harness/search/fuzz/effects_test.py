@@ -333,9 +333,6 @@ def test_a_finding_that_is_not_shrunk_has_its_files(store):
     assert has_its_files(store.folder / found["folder"])
 
 
-TOO_SLOW = "did not end within 4 s of ctrl-C"
-
-
 @pytest.mark.parametrize("flags, sign", [("", "fuzz/*/search.json"), ("--first-only", "fuzz/*/*/original.txt")],
                          ids=["searching", "shrinking"])
 def test_a_finding_has_its_files_after_ctrl_c(store, flags, sign):
@@ -344,6 +341,22 @@ def test_a_finding_has_its_files_after_ctrl_c(store, flags, sign):
     with subprocess.Popen(command.split(), cwd=store.folder, stdout=subprocess.PIPE, text=True) as search:
         await_value(lambda: any(flags or json.loads(each.read_text())["found"] for each in (store.folder / "store").glob(sign)))
         search.send_signal(signal.SIGINT)
+        search.communicate()
+    assert search.returncode == INVALID
+    store.harness("run --sim --target mystore.toml --schedule store/latest-fuzz/crashes-crash", expect=INVALID)
+
+
+def test_a_finding_keeps_its_schedule_if_no_run_can_end_after_ctrl_c(store):
+    # While the file `stuck` exists, a node computes without end.
+    store("never-syncs", script='[ -e stuck ] && while :; do :; done; exec ./server "$@"')
+    command = f"{HARNESS} fuzz --target mystore.toml --jobs 1 --nemesis power-loss --time 10m"
+    with subprocess.Popen(command.split(), cwd=store.folder, stdout=subprocess.PIPE, text=True) as search:
+        await_value(lambda: any(json.loads(each.read_text())["found"] for each in store.folder.glob("store/fuzz/*/search.json")))
+        (store.folder / "stuck").touch()
+        search.send_signal(signal.SIGINT)
         text = search.communicate()[0]
     assert search.returncode == INVALID
-    assert has_its_files(store.folder / "store/latest-fuzz/crashes-crash") or TOO_SLOW in text  # only on a busy machine
+    (store.folder / "stuck").unlink()
+    [schedule, *_] = re.findall(r"again +\S+ run --sim --schedule (\S+)", text)
+    assert not (store.folder / schedule).with_name("report.html").exists()
+    store.harness("run --sim --target mystore.toml --schedule", schedule, expect=INVALID)

@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
+#include "harness/dynamo/system/dynamo.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/session/results/artifacts.h"
-#include "harness/systems/dynamo/dynamo.h"
 #include "nemesis/schedule.h"
 
 namespace harness {

@@ -1,9 +1,9 @@
 // Each fault records its measured effect (docs/reference/files.md, Faults).
 #include <gtest/gtest.h>
 
+#include "harness/dynamo/system/dynamo.h"
 #include "harness/hosts/kind.h"
 #include "harness/search/fuzz/play.h"
-#include "harness/systems/dynamo/dynamo.h"
 
 namespace harness {
 namespace {

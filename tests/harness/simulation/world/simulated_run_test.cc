@@ -7,14 +7,14 @@
 #include <set>
 #include <sstream>
 
+#include "harness/dynamo/system/dynamo.h"
+#include "harness/dynamo/system/settings.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/strategy.h"
 #include "harness/search/fuzz/swarm.h"
 #include "harness/session/run.h"
 #include "harness/simulation/world/sim_loop.h"
 #include "harness/simulation/world/world.h"
-#include "harness/systems/dynamo/dynamo.h"
-#include "harness/systems/dynamo/settings.h"
 #include "nemesis/schedule.h"
 #include "node/wire/message.h"
 #include "tests/harness/run/fakes.h"

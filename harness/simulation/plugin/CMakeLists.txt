@@ -1,1 +1,0 @@
-target_sources(harness_lib PRIVATE channel.cc isolated_part.cc part_process.cc)
