@@ -61,6 +61,12 @@ Action takes_down(Id id, std::string_view name, Effect effect) {
           .undo = Id::kRestart};
 }
 
+Action crashes(Action action, std::optional<Id> with_power = {}) {
+  action.takes_point = true;
+  action.with_power = with_power;
+  return action;
+}
+
 std::vector<Action> make_actions() {
   return {
       {.id = Id::kPartition,
@@ -167,15 +173,17 @@ std::vector<Action> make_actions() {
       {.id = Id::kGoodStorage, .name = "good-storage", .operands = Operands::kNodes, .effect = Effect::kDiskGood},
       {.id = Id::kEvictStorage, .name = "evict-storage", .operands = Operands::kNodes},
       {.id = Id::kUpgrade, .name = "upgrade", .operands = Operands::kNodes},
-      takes_down(Id::kKill, "kill", Effect::kDown),
+      crashes(takes_down(Id::kKill, "kill", Effect::kDown)),
       takes_down(Id::kTerminate, "terminate", Effect::kDown),
-      {.id = Id::kKillAtStart, .name = "kill-at-start", .operands = Operands::kNodes, .by_runner = true},
-      {.id = Id::kCutPowerAtStart, .name = "cut-power-at-start", .operands = Operands::kNodes, .by_runner = true},
+      crashes({.id = Id::kKillAtStart, .name = "kill-at-start", .operands = Operands::kNodes, .by_runner = true}),
+      crashes(
+          {.id = Id::kCutPowerAtStart, .name = "cut-power-at-start", .operands = Operands::kNodes, .by_runner = true},
+          Id::kKillAtStart),
       takes_down(Id::kUnplug, "unplug", Effect::kDown),
       takes_down(Id::kLoseDisk, "lose-disk", Effect::kDiskLost),
       {.id = Id::kCopyDisk, .name = "copy-disk", .operands = Operands::kNodes},
       takes_down(Id::kOldDisk, "old-disk", Effect::kDiskLost),
-      takes_down(Id::kCutPower, "cut-power", Effect::kDown),
+      crashes(takes_down(Id::kCutPower, "cut-power", Effect::kDown), Id::kKill),
       // A damaged disk counts as a lost disk, because its data must be restored from other nodes.
       takes_down(Id::kFlipBit, "flip-bit", Effect::kDiskLost),
       takes_down(Id::kTruncateFile, "truncate-file", Effect::kDiskLost),
@@ -280,10 +288,8 @@ bool is_at_start(Id action) { return action == Id::kKillAtStart || action == Id:
 bool changes_members(Id action) { return info(action).operands == Operands::kMembers; }
 bool kills(Id action) { return info(action).effect == Effect::kDown || action == Id::kKillAckers; }
 
-bool loses_unsynced(Id action) {
-  return action == Id::kCutPower || action == Id::kCutPowerAtStart || action == Id::kTearDisk;
-}
-
+bool cuts_power(Id action) { return info(action).with_power.has_value(); }
+bool loses_unsynced(Id action) { return cuts_power(action) || action == Id::kTearDisk; }
 bool sets_clock_wrong(Id action) { return info(action).effect == Effect::kClockOff; }
 
 bool wipes(Id action) {

@@ -191,6 +191,9 @@ struct Action {
   // If true, the test runner carries out the action, not the hosts. This is for actions that depend on replies to
   // clients or on the cluster's membership.
   bool by_runner = false;
+  bool takes_point = false;  // it can wait for a system call (crash_point.h)
+  // Set if it cuts the power: the action that does the same to a machine which keeps its power.
+  std::optional<FaultEvent::Action> with_power = {};
 };
 
 // All actions. Faults that are still in force at the end of a run are undone in this order, so that the network is
@@ -213,7 +216,8 @@ void take_aim(FaultEvent& event, std::string_view placeholder, const std::string
 bool only_ends_a_fault(FaultEvent::Action action);
 bool is_at_start(FaultEvent::Action action);  // whether it takes place before the history begins
 bool changes_members(FaultEvent::Action action);
-bool kills(FaultEvent::Action action);           // whether the action kills nodes but leaves their disks alone
+bool kills(FaultEvent::Action action);  // whether the action kills nodes but leaves their disks alone
+bool cuts_power(FaultEvent::Action action);
 bool loses_unsynced(FaultEvent::Action action);  // whether it may undo writes that were not synced
 bool sets_clock_wrong(FaultEvent::Action action);
 bool wipes(FaultEvent::Action action);  // whether the action may destroy stored data

@@ -28,10 +28,9 @@ void fit_to_roles(std::vector<FaultEvent>& faults, std::span<const Role> roles) 
       std::erase_if(fault.nodes, [&](const std::string& node) { return !role_of(roles, node)->tolerates(action); });
     };
     const auto tolerates_it = [&](const std::string& node) { return role_of(roles, node)->tolerates(fault.action); };
-    if (fault.action == kCutPower || fault.action == kCutPowerAtStart) {
+    if (cuts_power(fault.action)) {
       drop_unless_tolerant(kKill);
-      if (!std::ranges::all_of(fault.nodes, tolerates_it))
-        fault.action = fault.action == kCutPower ? kKill : kKillAtStart;
+      if (!std::ranges::all_of(fault.nodes, tolerates_it)) fault.action = *info(fault.action).with_power;
     }
     drop_unless_tolerant(fault.action);
   }

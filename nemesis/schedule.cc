@@ -288,7 +288,7 @@ Parsed parse_event(Words words) {
         (!event.point || event.at != Millis(0) || words.size() != 3 || is_placeholder(words[2], event)))
       return expected(
           words[1], fmt::format("the time 0, one node and a system call, as in: @0s {} n1 before 2nd write", words[1]));
-    if (event.point && !is_at_start(event.action) && event.action != Id::kKill && event.action != Id::kCutPower)
+    if (event.point && !action->takes_point)
       return std::unexpected(fmt::format("{} cannot wait for a system call; only kill and cut-power can", words[1]));
   }
   const Words operands(words.begin() + 2, words.end());

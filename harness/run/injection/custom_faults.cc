@@ -36,8 +36,7 @@ bool CustomFaults::take(const nemesis::FaultEvent& fault) {
 
 // A host without power closes no connection, so the command would wait for its answer for ever.
 void CustomFaults::applied(const nemesis::FaultEvent& fault) {
-  if (command_ && fault.action == nemesis::FaultEvent::Action::kCutPower &&
-      std::ranges::count(fault.nodes, node_of_command_) > 0)
+  if (command_ && nemesis::cuts_power(fault.action) && std::ranges::count(fault.nodes, node_of_command_) > 0)
     command_->start_over();
 }
 

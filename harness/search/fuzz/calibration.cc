@@ -91,9 +91,11 @@ std::vector<std::string> nodes_that_recover(const RunSettings& settings) {
 std::vector<nemesis::FaultEvent::Action> survivable_crashes(const SwarmFrame& frame, const RunSettings& settings) {
   std::vector<nemesis::FaultEvent::Action> crashes;
   if (!settings.cluster.survives_kill()) return crashes;
-  if (allows(frame, "kill")) crashes.push_back(nemesis::FaultEvent::Action::kKill);
-  if (allows(frame, "power-loss") && !settings.cluster.declared.may_lose_all_at_power_cut())
-    crashes.push_back(nemesis::FaultEvent::Action::kCutPower);
+  for (const char* name : {"kill", "power-loss"}) {
+    const nemesis::FaultEvent::Action crash = nemesis::find_nemesis(name)->actions.front();
+    const bool loses_all = nemesis::cuts_power(crash) && settings.cluster.declared.may_lose_all_at_power_cut();
+    if (allows(frame, name) && !loses_all) crashes.push_back(crash);
+  }
   return crashes;
 }
 

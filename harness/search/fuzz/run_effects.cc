@@ -286,8 +286,7 @@ Experiment RunEffects::without(const Needs& needs, Moved moved) const {
       std::tie(line.action, line.delay) = std::pair(kSlowDisk, kTornSyncTime);
     if (line.action == kKill && stops_tearing) line.action = kCutPower;  // on such a disk it was one
     if (line.action == kTerminate && needs.contains({Kind::kShutdown})) line.action = kKill;
-    if (line.action == kCutPower && keeps_power) line.action = kKill;
-    if (line.action == kCutPowerAtStart && keeps_power) line.action = kKillAtStart;
+    if (keeps_power) line.action = nemesis::info(line.action).with_power.value_or(line.action);
   }
   const bool keeps_disk = needs.contains({Kind::kDiskError});
   for (const Need& need : needs) {

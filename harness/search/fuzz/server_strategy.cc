@@ -25,7 +25,7 @@ using workloads::Random;
 using FaultAction = nemesis::FaultEvent::Action;
 
 bool may_cut_power(const SwarmFrame& frame, const RunSettings& s) {
-  return std::ranges::count(survivable_crashes(frame, s), FaultAction::kCutPower) > 0;
+  return std::ranges::any_of(survivable_crashes(frame, s), nemesis::cuts_power);
 }
 
 // The maintenance operations of a search, as for --custom.
