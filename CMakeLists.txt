@@ -32,7 +32,7 @@ foreach(library ${hot} ${warm} harness_bench harness_reconcile harness_reconcile
   link_first(${library})
 endforeach()
 link_first(harness_cli checkers_inner ${hot}) # or the warm libraries, which use the hot ones, would precede them
-inline_eagerly(node_core node_runtime history_formats harness_world)
+inline_eagerly(node_core node_runtime history_formats history_formats_inner harness_world)
 
 if(DYNAMOCS_SANITIZE)
   target_sources(dynamo-node PRIVATE ${CMAKE_SOURCE_DIR}/cmake/node_sanitizer_defaults.cc)

@@ -1,6 +1,7 @@
 # Spends the compiler's time where the programs spend theirs. Code has one of four temperatures:
 #
-#   inner the search for a linearization, whose copies of templates the linker must meet first
+#   inner the search for a linearization, and the parser of JSON. The linker must meet their copies of templates first, and in a
+#         large batch GCC would use up its budget for inlining before it gets to them
 #   hot   the inner loops that profiles of `bin/bench checkers`, `formats` and `sim` show
 #   warm  runs for each operation, but mostly waits for hot code or the kernel
 #   cold  runs once per command or per run, like flags, set-up and wording

@@ -28,7 +28,7 @@ endforeach()
 
 # Under sanitizers the tests spend their time in these libraries. Optimising them takes less time than it saves.
 if(DYNAMOCS_SANITIZE AND CMAKE_BUILD_TYPE STREQUAL Debug)
-  foreach(library node_core harness_world node_sim checkers checkers_warm history_formats)
+  foreach(library node_core harness_world node_sim checkers checkers_warm history_formats history_formats_inner)
     target_compile_options(${library} PRIVATE -O1)
   endforeach()
   link_first(node_sim)

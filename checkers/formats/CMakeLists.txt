@@ -15,17 +15,15 @@ add_library(history_formats STATIC
   jepsen/edn_operation.cc
   jepsen/log.cc
   json/json_lines.cc
-  json/json_operation.cc
   json/json_records.cc
   read.cc
   syntax/edn_read.cc
   syntax/edn_write.cc
-  syntax/json.cc
   syntax/log_words.cc
-  syntax/repeats.cc
   syntax/text_input.cc
   syntax/value_ids.cc
   write.cc)
+inner_sources(history_formats json/json_operation.cc syntax/json.cc syntax/repeats.cc)
 warm_sources(history_formats
   events/event_flags.cc
   events/intervals.cc

@@ -89,9 +89,14 @@ class JsonBuilder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, JsonB
     return short_integer(chars, chars + length, integer) ? add(integer) : add_number({chars, length});
   }
 
-  bool StartArray() { return open(); }
-  bool EndArray(size_t count) {
+  bool StartArray() {
+    if (!open()) return false;
+    if (repeated_ == nullptr) take_scalars();
+    return true;
+  }
+  bool EndArray(size_t /*without_leading_scalars*/) {
     if (repeated_ != nullptr) return add(*std::exchange(repeated_, nullptr));
+    const size_t count = values_.size() - open_[depth_ - 1].values_before;
     List list;
     // A later, longer read of the same list can share the elements only if there is room behind them.
     list.reserve(count <= 3 ? count : std::bit_ceil(count + 1) - 1);
@@ -109,7 +114,7 @@ class JsonBuilder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, JsonB
       map.emplace_back(std::move(names_[names_.size() - back]), std::move(values_[values_.size() - back]));
     names_.resize(names_.size() - count);
     if (const std::string_view twice = name_twice(map); twice.data() != nullptr)
-      return refuse(starts_[depth_ - 1], fmt::format("field \"{}\" appears twice", twice));
+      return refuse(open_[depth_ - 1].start, fmt::format("field \"{}\" appears twice", twice));
     return close(std::move(map), count);
   }
 
@@ -119,6 +124,12 @@ class JsonBuilder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, JsonB
  private:
   // The limit on nesting. No real record is this deep; the limit keeps a hostile file from exhausting the stack.
   static constexpr int kMaxDepth = 64;
+
+  struct Open {
+    const char* start;
+    Repeats::Written* place;  // in the cache
+    size_t values_before;
+  };
 
   bool refuse(const char* at, std::string why) {
     refused = at;
@@ -167,13 +178,27 @@ class JsonBuilder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, JsonB
     }
     if (depth_ == kMaxDepth) return refuse(start, fmt::format("values are nested deeper than {}", kMaxDepth));
     values_.reserve(kMaxDepth);
-    places_[depth_] = place;
-    starts_[depth_++] = start;
+    open_[depth_++] = {start, place, values_.size()};
     return true;
+  }
+  // Reads the scalars with which a list begins by a cursor, so that the plain ones bypass the library here too. The
+  // library continues at the next element or at the closing bracket, and reports every error.
+  void take_scalars() {
+    const char* const start = in_.next;
+    JsonReader rest({start, in_.end}, repeats_);
+    for (char next = rest.peek(); next != '[' && next != '{' && next != ']'; in_.next = start + rest.offset()) {
+      Value element;
+      if (!(is_data_ ? rest.read_data(element) : rest.read(element))) return;
+      const bool has_comma = rest.skip(',');
+      next = rest.peek();
+      if (has_comma == (next == ']')) return;
+      values_.push_back(std::move(element));
+    }
   }
   bool close(Value&& value, size_t count) {
     values_.resize(values_.size() - count);
-    if (auto* place = places_[--depth_]) repeats_->keep(*place, {starts_[depth_], in_.next}, value, depth_);
+    const Open& closed = open_[--depth_];
+    if (closed.place != nullptr) repeats_->keep(*closed.place, {closed.start, in_.next}, value, depth_);
     return add(std::move(value));
   }
 
@@ -183,11 +208,10 @@ class JsonBuilder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, JsonB
   const bool is_data_;
   const Value* repeated_ = nullptr;
   std::string text_;
-  // The lists and maps that are open: their values and names so far, where each begins, and its slot in the cache.
+  // The lists and maps that are open, with their values and names so far.
   std::vector<Value> values_;
   std::vector<std::string> names_;
-  const char* starts_[kMaxDepth];
-  Repeats::Written* places_[kMaxDepth];
+  Open open_[kMaxDepth];
   int depth_ = 0;
 };
 
@@ -288,6 +312,9 @@ bool JsonReader::read(Value& out, bool is_data) {
     out = repeats_ != nullptr ? repeats_->text(text) : Value(text);
   } else if (int64_t integer = 0; short_integer(next_, end_, integer)) {
     out = integer;
+  } else if (std::string_view(next_, end_).starts_with("null")) {
+    out = Value();
+    next_ += 4;
   } else {
     return parse(out, is_data);
   }

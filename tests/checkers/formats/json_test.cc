@@ -89,7 +89,27 @@ TEST(Json, IntegersBeyond64BitsStayDifferent) {
   EXPECT_EQ(a.number(), b.number());
 }
 
+// The scalars at the start of a list are read apart from the rest of it.
+TEST(Json, EveryShortListIsReadAsTheLibraryReadsIt) {
+  constexpr std::string_view kParts[] = {"1", "null", "\"a\"", "true", ",", " ", "[", "]"};
+  for (size_t number = 0; number < 8 * 8 * 8 * 8 * 8; ++number) {
+    std::string text = "[";
+    for (size_t rest = number, i = 0; i < 5; ++i, rest /= 8) text += kParts[rest % 8];
+    text += ']';
+    const auto expected = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
+    const std::string read = reread(text);
+    ASSERT_EQ(read.starts_with('[') ? read : "<discarded>", expected.dump()) << text;
+  }
+}
+
+TEST(Json, NumbersInAListOfDataAreReadAsData) {
+  Value value;
+  ASSERT_TRUE(JsonReader("[1.0,NaN,[2.0],3.0]").read_data(value));
+  EXPECT_EQ(to_json(value), "[1,null,[2],3]");
+}
+
 TEST(Json, ErrorsSayWhatWasExpectedAndWhere) {
+  EXPECT_EQ(reread("[1,2,]"), "6: expected a value, found ']'");
   EXPECT_EQ(reread("[1,"), "4: expected a value, found the end of the line");
   EXPECT_EQ(reread("{\"a\" 1}"), "6: expected ':', found '1'");
   EXPECT_EQ(reread("{a:1}"), "2: expected '\"', found 'a'");
