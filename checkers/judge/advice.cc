@@ -1,10 +1,26 @@
 #include "checkers/judge/advice.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "checkers/durability/recovery.h"
+#include "checkers/formats/events/reading_flags.h"
 
 namespace checkers {
+namespace {
+
+// A model sees a field that the completion has changed as "output_NAME" (linear/fields.h).
+std::string name_in_file(const std::vector<Operation>& operations, const std::string& field) {
+  constexpr std::string_view kPrefix = "output_";
+  const auto has_it = [&field](const Operation& each) {
+    return !each.invocation->fields[field].is_null() ||
+           (each.completion != nullptr && !each.completion->fields[field].is_null());
+  };
+  return field.starts_with(kPrefix) && std::ranges::none_of(operations, has_it) ? field.substr(kPrefix.size()) : field;
+}
+
+}  // namespace
 
 void add_advice(const CheckerInput& input, Result& result) {
   using enum Unknown;
@@ -13,9 +29,10 @@ void add_advice(const CheckerInput& input, Result& result) {
   const std::vector<Operation>& all = input.operations.all();
   if (input.options.stopped()) return result.withdraw(kInterrupted, "run the check again without interrupting it");
   if (result.obstacle.kind == kUnreadField)
-    return result.doubt(
-        "the history has a field that was not recognised: give its role with --field ROLE=NAME, where ROLE is key, "
-        "input, output, expected, new or outcome, or leave it out with --ignore NAME");
+    return result.doubt(fmt::format(
+        "pass {} if that field does not matter, or give it a role with --field ROLE=NAME, where ROLE is key, input, "
+        "output, expected, new or outcome",
+        as_typed({{"ignore", name_in_file(all, result.obstacle.field)}})));
   if (result.obstacle.kind == kRepeatedValue)
     return result.doubt("record a history in which no value is written to the same key twice");
   if (result.refused && !input.options.model.empty())

@@ -93,6 +93,16 @@ def test_a_field_of_completions_does_not_make_a_valid_history_unknown(harness, o
     harness("check h.edn", expect=codes)
 
 
+@pytest.mark.parametrize("asked, answered", [(7, 7), ("nil", 7), (7, 8)])
+def test_the_advice_names_the_flag_for_a_field_that_invocations_have_too(harness, asked, answered):
+    steps = [("write", 3, 3), ("read", "nil", 3), ("write", 4, 4)]
+    (harness.folder / "h.edn").write_text("".join(
+        f"{{:type :invoke :process 0 :f :{f} :value {sent} :tag {asked if at < 2 else 9}}}\n"
+        f"{{:type :ok :process 0 :f :{f} :value {seen} :tag {answered}}}\n" for at, (f, sent, seen) in enumerate(steps)))
+    assert "--ignore tag " in " ".join(harness("check h.edn", expect=UNKNOWN).text.split())
+    harness("check h.edn --ignore tag", expect=VALID)
+
+
 def test_the_results_of_final_polls_come_from_history_txt(harness):
     def write(last_poll):
         steps = [(0, "send", '[[:send "k" 1]]', '[[:send "k" [0 1]]]'), (0, "send", '[[:send "k" 2]]', '[[:send "k" [1 2]]]'),
