@@ -30,6 +30,7 @@ add_executable(harness_test
   simulation/maelstrom/message_log_test.cc
   simulation/maelstrom/services_test.cc
   report/fault_bands_test.cc
+  report/findings_test.cc
   report/page/html_report_test.cc
   report/progress_test.cc
   report/proofs_test.cc

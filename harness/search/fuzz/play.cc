@@ -7,6 +7,7 @@
 
 #include "checkers/history_file.h"
 #include "harness/base/signals.h"
+#include "harness/report/findings.h"
 #include "harness/session/possible_faults.h"
 #include "harness/session/program_output.h"
 #include "harness/session/session.h"
@@ -21,17 +22,6 @@ namespace {
 bool keep_memory() {
   constexpr int kMuch = 1 << 30;
   return mallopt(M_MMAP_THRESHOLD, kMuch) == 1 && mallopt(M_TRIM_THRESHOLD, kMuch) == 1;
-}
-
-// Ranks a failure by how close it usually is to the root cause; lower is closer.
-//   0  a crash of an external program, which explains every later failure
-//   1  any failure not listed here
-//   2  the checkers `availability`, `recovery` and `convergence`, which usually fail because of something else
-//   3  the checker `crashes` on built-in nodes. It reports broken internal invariants, which tell a reader less than
-//      the anomalies that clients saw
-int distance_from_cause(const FailureClass& failure, bool programs) {
-  if (failure.checker == "crashes") return programs ? 0 : 3;
-  return is_outage(failure) ? 2 : 1;
 }
 
 void watch_background(Session& session, BackgroundWork& background) {
@@ -54,17 +44,16 @@ void observe_nodes(Session& session, const PlayOptions& options) {
 
 }  // namespace
 
-std::vector<FailureClass> classes_of(const checkers::Judgement& judgement, bool of_programs) {
-  std::set<FailureClass> classes;
-  for (const checkers::Result& result : judgement.results) {
-    if (result.verdict != checkers::Verdict::kInvalid) continue;
-    if (result.witnesses.empty()) classes.insert({result.checker, "violation"});
-    for (const checkers::Witness& witness : result.witnesses)
-      classes.insert({result.checker, witness.anomaly, witness.signature});
+std::vector<FailureClass> classes_of(const checkers::Judgement& judgement) {
+  std::vector<FailureClass> all;
+  for (const checkers::Result* result : ranked_results(judgement)) {
+    if (result->verdict != checkers::Verdict::kInvalid) continue;
+    if (result->witnesses.empty()) all.push_back({result->checker, "violation"});
+    for (const checkers::Witness& witness : result->witnesses) {
+      const FailureClass failure{result->checker, witness.anomaly, witness.signature};
+      if (!std::ranges::contains(all, failure)) all.push_back(failure);
+    }
   }
-  std::vector<FailureClass> all(classes.begin(), classes.end());
-  std::ranges::stable_sort(all, {},
-                           [of_programs](const FailureClass& each) { return distance_from_cause(each, of_programs); });
   return all;
 }
 
@@ -130,7 +119,7 @@ std::expected<Played, RunError> play(const RunSettings& settings, const System& 
   // Run the checkers on one thread, because a search already runs one process per processor.
   played.judgement = session.judge(played.history, 1, how);
   if (Signals::interrupted()) return failed("interrupted");
-  played.failures = classes_of(played.judgement, said != nullptr);
+  played.failures = classes_of(played.judgement);
   played.faults = session.phases().faults().executed();
   played.protected_paths = testbed.protected_paths();
   if (!played.protected_paths.empty()) played.saved_files = testbed.guard().saved_in();
@@ -152,7 +141,7 @@ std::expected<Played, RunError> judge_stored_run(const std::filesystem::path& di
   Played played;
   played.history = std::move(*history);
   played.judgement = checkers::judge(played.history, {});
-  played.failures = classes_of(played.judgement, true);
+  played.failures = classes_of(played.judgement);
   return played;
 }
 

@@ -32,9 +32,8 @@ namespace servers {
 struct Inspector;
 }
 
-// Each class once; the one that best explains the bug is first. A checker that names no anomaly gives the class
-// "violation". `of_programs` is false for the built-in store.
-std::vector<FailureClass> classes_of(const checkers::Judgement& judgement, bool of_programs = true);
+// Each class once, in the order of ranked_results(). A checker that names no anomaly gives the class "violation".
+std::vector<FailureClass> classes_of(const checkers::Judgement& judgement);
 
 struct Played {
   std::vector<FailureClass> failures;  // each class once; the class that best explains the bug is first
