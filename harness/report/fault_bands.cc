@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "checkers/common/effects.h"
@@ -193,20 +194,25 @@ class Bands {
     constexpr std::string_view kStart = "start", kStop = "stop";
     if (event.f.starts_with(kStop)) return end("fault" + event.f.substr(kStop.size()), {""}, event, done);
     const std::string name = event.f.starts_with(kStart) ? event.f.substr(kStart.size()) : "-" + event.f;
-    if (!event.fields["done"].boolean() || !latest_.contains({"fault" + name, ""}))
-      begin("fault" + name, "", event, event.value.is_string() ? event.value.string() : event.f);
+    begin("fault" + name, "", event, event.value.is_string() ? event.value.string() : event.f);
     if (!event.f.starts_with(kStart)) end("fault" + name, {""}, event, done);
   }
 
   void begin(const std::string& kind, const std::string& node, const Event& at, const std::string& text,
              std::optional<int> side = {}) {
+    // The history records each fault action twice, at its start and at its completion. Other actions may start in
+    // between, also the one that ends it.
+    int& under_way = under_way_[{at.f, node, text}];
+    if (!at.fields["done"].boolean()) {
+      ++under_way;
+    } else if (under_way > 0) {
+      --under_way;
+      return;
+    }
     const auto [place, is_new] = latest_.try_emplace({kind, node}, bands_.size());
     if (!is_new) {
       FaultBand& open = bands_[place->second];
-      // Skips a repeat: the history records each fault action twice, at its start and at its completion. The action
-      // that ends it may start in between.
-      const bool is_completion = at.fields["done"].boolean() && at.f == open.from->f;
-      if ((open.to == nullptr || is_completion) && open.text == text && open.side == side) return;
+      if (open.to == nullptr && open.text == text && open.side == side) return;  // it is in force already
       if (open.to == nullptr) open.to = &at;
       place->second = bands_.size();
     }
@@ -215,18 +221,25 @@ class Bands {
 
   void end(const std::string& kind, const std::vector<std::string>& nodes, const Event& at, bool done) {
     for (const std::string& node : nodes) {
+      // The completion of an action ends the same band as its start, although a new one may have begun in between.
       const auto open = latest_.find({kind, node});
-      if (open == latest_.end()) continue;
-      bands_[open->second].to = &at;
-      if (kind == "down" && !done) bands_[open->second].restarted = &at;
-      if (done) latest_.erase(open);
+      const auto ending = ending_.extract({at.f, kind, node});
+      const size_t place = done && ending ? ending.mapped() : open != latest_.end() ? open->second : SIZE_MAX;
+      if (!done) ending_[{at.f, kind, node}] = place;
+      if (place == SIZE_MAX) continue;
+      bands_[place].to = &at;
+      if (kind == "down" && !done) bands_[place].restarted = &at;
+      if (done && open != latest_.end() && open->second == place) latest_.erase(open);
     }
   }
 
   const History& history_;
   std::vector<std::string> nodes_;
   std::vector<FaultBand> bands_;
-  std::map<std::pair<std::string, std::string>, size_t> latest_;  // the open bands, by kind and node
+  std::map<std::pair<std::string, std::string>, size_t> latest_;                // the open bands, by kind and node
+  std::map<std::tuple<std::string, std::string, std::string>, int> under_way_;  // actions, by name, node and text
+  // The bands that actions under way are ending, by the name of the action, kind and node.
+  std::map<std::tuple<std::string, std::string, std::string>, size_t> ending_;
 };
 
 }  // namespace

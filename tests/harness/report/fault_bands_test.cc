@@ -44,6 +44,23 @@ TEST(FaultBands, LastFromTheCommandUntilTheirEndIsDone) {
       ElementsAre("n2 down 0-3 down", "n1 paused 5- paused"));
 }
 
+TEST(FaultBands, BeginOnceWhenTheRecordsOfActionsInterleave) {
+  const auto records = [](const std::vector<std::string>& all) {
+    std::string text = kTest;
+    for (size_t i = 0; i < all.size(); ++i)
+      text += fmt::format(R"({{"index":{},"time":1,"type":"info","process":"nemesis",{}}}{})", i, all[i], '\n');
+    return text;
+  };
+  const std::string done = R"(,"done":true)", lose = R"("f":"lose-messages","effect":"slow")",
+                    hold = R"("f":"hold-messages","effect":"slow")", pass = R"("f":"pass-messages","effect":"fast")",
+                    reset = R"("f":"reset-connections","value":{"nodes":["n1"]})";
+  EXPECT_THAT(bands(records({hold, lose, hold + done, lose + done})),
+              ElementsAre(" slow 0-1 messages held", " slow 1- messages lost"));
+  EXPECT_THAT(bands(records({lose, lose + done, pass, lose, pass + done, lose + done})),
+              ElementsAre(" slow 0-4 messages lost", " slow 3- messages lost"));
+  EXPECT_EQ(bands(records({reset, reset, reset + done, reset + done})).size(), 2u);
+}
+
 TEST(FaultBands, OfNobodyInParticularNameNoNode) {
   EXPECT_THAT(
       bands(std::string(kTest) +
