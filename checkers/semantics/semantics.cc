@@ -55,8 +55,9 @@ Text Semantics::argument(const Operation& operation) const {
 
 std::string Semantics::target(const Operation& operation) const {
   using enum Op;
+  const bool is_custom = rules_of(operation.kind).opaque;
   const char* word = operation.is(kRead, kGet, kDrain)                           ? "of"
-                     : operation.is(kAcquire, kRelease, kCas)                    ? "on"
+                     : operation.is(kAcquire, kRelease, kCas) || is_custom       ? "on"
                      : operation.is(kRemove, kDequeue) || operation.f() == "pop" ? "from"
                                                                                  : "to";
   return operation.key().empty() ? "" : fmt::format(" {} \"{}\"", word, operation.key());

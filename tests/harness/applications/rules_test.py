@@ -26,7 +26,8 @@ def test_each_rule_is_a_row_with_its_proof_and_a_case_in_junit(harness, folder):
     write_application(folder, "marks-first")
     ended = replay(harness, *HALF_DONE, flags="--json --junit junit.xml", expect=INVALID)
     assert verdicts_of_rules(ended) == {"rule kept": "valid", "rule billed": "invalid"}
-    assert "a is not among the bills. Let A = process 0's order" in ended.results["rule billed"]["witnesses"][0]["explanation"]
+    explanation = ended.results["rule billed"]["witnesses"][0]["explanation"]
+    assert "a is not among the bills. Let A = process 0's order" in explanation and ' on "' in explanation
     cases = ElementTree.parse(folder / "junit.xml").iter("testcase")
     assert [case.get("name") for case in cases if case.find("failure") is not None] == ["rule billed"]
     assert harness("check store/latest --json", expect=INVALID).violated == {"rule billed"}
