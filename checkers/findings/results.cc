@@ -139,6 +139,10 @@ Judgement stored_judgement(const Value& results) {
     result.frequencies[Family::kLoss].count = details["lost additions"].integer() + details["lost writes"].integer();
     result.frequencies[Family::kRevival].count = details["returned items"].integer();
     for (const Value& each : value["witnesses"].list()) result.witnesses.push_back(stored_witness(each));
+    for (const Value& each : value["exemptions"].list())
+      result.exemptions.push_back(
+          {each["count"].integer(), each["assumed"].integer(), stored_witness(each["witness"])});
+    result.details = details;
   }
   return judgement;
 }

@@ -27,7 +27,7 @@ struct ExitCause {
 };
 ExitCause cause_of_exit(const NodeExit& exit);
 
-// Reads back the verdicts, summaries and witnesses of a results.json (results.cc).
+// Reads back the verdicts, summaries, witnesses, exemptions and details of a results.json (results.cc).
 Judgement stored_judgement(const Value& results);
 
 }  // namespace checkers

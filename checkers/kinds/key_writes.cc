@@ -9,7 +9,8 @@
 namespace checkers::kinds {
 
 std::optional<bool> RegisterWrite::reflects(const Operation& read, const Operation& write) const {
-  const Value &shown = read.result(), &value = new_value(write);
+  // A compare-and-set has read the value that it replaces.
+  const Value &shown = is_cas(read) ? read.argument().list()[0] : read.result(), &value = new_value(write);
   if (shown.is_map()) return {};
   return shown.is_list() ? std::ranges::count(shown.list(), value) > 0 : !value.is_null() && shown == value;
 }

@@ -235,12 +235,12 @@ int check_command(CheckFlags flags, const std::string& junit) {
                                                            : Detail::kFigures;
   if (is_run && detail != Detail::kBrief) print_promises(terminal, history.test.promises, history.test);
   if (flags.report) {
-    const auto zero = clock_zero(recorded_results(flags.history));
-    const auto stories = tell_witnesses(history, judgement, flags.history, zero);
+    const StoredRun run = stored_run(flags.history);
+    const auto stories = tell_witnesses(history, judgement, run);
     const auto written = write_file(
         *flags.report,
         html_report(history, judgement,
-                    {.title = name, .notes = notes, .stories = stories, .logs = read_log_lines(flags.history, zero)}));
+                    {.title = name, .notes = notes, .stories = stories, .logs = read_log_lines(run.folder, run.zero)}));
     if (!written) exit_code = complain(kHarnessFailed, "--report: " + written.error());
     print_facts(terminal, {{"report", written ? *flags.report : ""}});
   }

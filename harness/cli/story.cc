@@ -1,6 +1,9 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "checkers/explain.h"
+#include "checkers/findings/stored.h"
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/options.h"
@@ -58,7 +61,7 @@ std::string some_keys(const checkers::Operations& operations) {
   return "the keys are " + checkers::join(keys) + (operations.by_key().size() > kNamed ? ", …" : "");
 }
 
-std::expected<Subject, std::string> subject_of(const StoryFlags& flags, const checkers::Value& results,
+std::expected<Subject, std::string> subject_of(const StoryFlags& flags, const checkers::Judgement& judgement,
                                                const Background& background) {
   const checkers::Operations& operations = background.operations;
   if (flags.operation) {
@@ -78,10 +81,11 @@ std::expected<Subject, std::string> subject_of(const StoryFlags& flags, const ch
         flags.key.empty() ? fmt::format("--item {}: name its key too, with --key", flags.item)
                           : fmt::format("--key {}: no operation uses this key; {}", flags.key, some_keys(operations)));
   }
-  const std::vector<Subject> subjects = subjects_of(background, results, flags.checker);
+  std::vector<Subject> subjects = subjects_of(judgement, background.run);
+  std::erase_if(subjects,
+                [&flags](const Subject& each) { return !flags.checker.empty() && each.checker != flags.checker; });
   if (subjects.empty() && !flags.checker.empty())
-    return std::unexpected(
-        fmt::format("--checker {}: no checker of that name found a violation in an operation", flags.checker));
+    return std::unexpected(fmt::format("--checker {}: no checker of that name found a violation", flags.checker));
   if (subjects.empty() && operations.all().empty())
     return std::unexpected(
         std::string("this run has no operations for a story to follow: see its verdict with harness check"));
@@ -117,33 +121,29 @@ int story_command(StoryFlags flags) {
   Workers workers(0);
   auto source = read_source({flags.run}, workers, {});
   if (!source) return complain(kBadArguments, source.error().message);
-  checkers::Value results = recorded_results(flags.run);
+  const checkers::Value results = recorded_results(flags.run);
+  checkers::Judgement judgement = checkers::stored_judgement(results);
   checkers::History history;
   if (results.is_null()) {
     checkers::CheckOptions how;
     lend_machine(how, workers);
     auto judged = checkers::judge_file(std::move(source->packed), *source, how, checkers::Keep::kAll);
-    results = checkers::to_value(judged.judgement);
+    judgement = std::move(judged.judgement);
     history = std::move(judged.history);
   } else {
     history = unpack(std::move(source->packed));
   }
-  Background background(history, flags.run, clock_zero(results));
-  for (const checkers::Value& event : results["run"]["needed_faults"].list())
-    background.needed_faults.push_back(event.integer());
-  const bool is_chosen =
-      flags.operation || flags.witness.value_or(1) != 1 || !(flags.key + flags.item + flags.checker).empty();
-  auto subject = subject_of(flags, results, background);
-  if (!subject && !is_chosen) {
-    if (const auto story = story_without_operations(background, results)) return show_story(*story, flags);
-  }
+  const Background background(history, judgement, stored_run(flags.run));
+  auto subject = subject_of(flags, judgement, background);
   if (!subject) return complain(kBadArguments, subject.error());
   subject->unfolded = flags.all;
-  const auto lives = read_lives(flags.run, stored_keys(background, subject->key), clock_zero(results));
+  const auto lives = read_lives(flags.run, stored_keys(background, subject->key), background.run.zero);
   if (!lives) return complain(kBadArguments, lives.error());
   const Story story = tell(background, *subject, lives->empty() ? nullptr : &*lives);
   if (const int code = show_story(story, flags); code != 0) return code;
-  if (lives->empty() && background.messages.empty() && background.states.empty() && !history.test.workload.empty()) {
+  const bool looks_inside = std::ranges::contains(story.moments, Moment::Kind::kState, &Moment::kind);
+  if (!looks_inside && !subject->is_of_a_period() && lives->empty() && background.messages.empty() &&
+      background.states.empty() && !history.test.workload.empty()) {
     Terminal(flags.json ? stderr : stdout)
         .print_line("\n  This is what the clients saw. The harness cannot see inside this store's nodes.");
   }

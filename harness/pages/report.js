@@ -9,7 +9,7 @@ import { differingTable, dumpsTable, scrolling } from "replicas";
 import { figuresOf } from "result_tables";
 import { ringPicture } from "ring";
 import { stalenessTable } from "staleness";
-import { circumstancesOf } from "story";
+import { circumstancesOf, storyView } from "story";
 import { View } from "view";
 import { contradictingOf, witnessCard } from "witness";
 
@@ -69,6 +69,13 @@ const findings = report.findings.map((/** @type {string[]} */ names) =>
 /** The violation that the page begins with. */
 const leading = findings[0]?.[0].verdict === "invalid" ? findings[0][0] : undefined;
 
+/** @param {import("./story.js").Story | undefined} story  that of the first loss that the run's settings allow */
+function lossParts(story) {
+  if (!story) return [];
+  const sentence = h("p", { class: "sentence" }, story.sentence);
+  return [h("article", { class: "card witness" }, h("h3", {}, story.anomaly), sentence, ...circumstancesOf(story), storyView(story))];
+}
+
 function verdictSection() {
   const { verdict } = report.judgement;
   const { sign, look, says } = verdicts[verdict];
@@ -87,7 +94,7 @@ function verdictSection() {
     !lossy && h("p", { class: "headline" }, sentence ?? says),
     ...circumstancesOf(storyOf.get(leading?.witnesses[0])),
     losses !== "" && h("p", { class: lossy ? "headline unsure" : "unsure" }, `${losses}.`),
-    ...(leading ? findingParts(findings[0]) : []),
+    ...(leading ? findingParts(findings[0]) : lossParts(report.story_of_loss)),
     ...labelled("Allowed", "faint", verdict === "invalid" ? [] : report.judgement.allowed),
     ...labelled("Not tested", "unsure", report.judgement.not_tested),
     ...labelled("Next step", "unsure", report.judgement.advice),

@@ -1,5 +1,6 @@
 target_sources(harness_lib PRIVATE
   fault_bands.cc
+  log_excerpts.cc
   page/columns.cc
   page/html_report.cc
   page/node_logs.cc
@@ -32,7 +33,7 @@ cold_sources(harness_lib
   story/follower.cc
   story/heirs.cc
   story/item_rows.cc
-  story/log_lines.cc
+  story/log_rows.cc
   story/message_rows.cc
   story/other_reads.cc
   story/output.cc

@@ -239,7 +239,7 @@ std::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
     if (!why.empty()) return std::unexpected(RunError{kBadArguments, why, true});
   }
   const std::vector<WitnessStory> stories =
-      tell_witnesses(*history, judgement, directory_, session_->recorder().clock_zero().time_since_epoch());
+      tell_witnesses(*history, judgement, {directory_, session_->recorder().clock_zero().time_since_epoch()});
   const std::string report = write_report(*history, judgement, stories);
   add_conclusions(judgement, stories);
 
@@ -260,7 +260,7 @@ std::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
                              allowed_losses(judgement, history->test).empty() ? "" : ", with losses");
     dashboard->show_now(over);
   }
-  print_judgement(terminal_, judgement, notes(), history->test, detail_, leading_sentence(judgement, stories));
+  print_judgement(terminal_, judgement, notes(), history->test, detail_, leading_sentence(stories));
   terminal_.print_line("");
   print_facts(
       terminal_,

@@ -35,7 +35,7 @@ Value shortened(std::vector<Value> prints) {
 
 Value prints_in_run(const std::filesystem::path& run) {
   std::vector<Value> prints;
-  const Value logs = read_log_lines(run, clock_zero(recorded_results(run)));
+  const Value logs = read_log_lines(run, stored_run(run).zero);
   for (const Value& log : logs.list()) {
     for (const Value& line : log["lines"].list()) {
       const Value &time = line.list()[0], &text = line.list()[1];

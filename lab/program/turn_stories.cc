@@ -24,19 +24,19 @@ std::string party_named(const std::string& name) {
   return name == "c0" ? "the harness" : is_client_name(name) ? "a client" : name;
 }
 
-std::string content_of(const Arrow& arrow) {
+std::string content_of(const Message& arrow) {
   constexpr int kMaxBody = 60;
-  return on_one_line(arrow.body.empty() ? arrow.type : arrow.type + " " + clip(arrow.body, kMaxBody));
+  return on_one_line(arrow.fields.empty() ? arrow.type : arrow.type + " " + clip(arrow.fields, kMaxBody));
 }
 
-std::string sending_of(const Arrow& arrow) {
+std::string sending_of(const Message& arrow) {
   return fmt::format("{} sends {} to {}", party_named(arrow.from), content_of(arrow), party_named(arrow.to));
 }
 
 // A message that a node has sent or received.
 struct OwnMessage {
   checkers::Nanos time{0};
-  const Arrow* arrow = nullptr;
+  const Message* arrow = nullptr;
   bool is_sent = false;
 };
 
@@ -44,8 +44,8 @@ std::vector<OwnMessage> messages_of(const std::string& node, const Turns& turns)
   std::vector<OwnMessage> messages;
   for (const Turn& turn : turns.all) {
     if (turn.node != node) continue;
-    if (turn.received) messages.push_back({turn.time, &turns.arrows[*turn.received], false});
-    for (const size_t sent : turn.sent) messages.push_back({turn.time, &turns.arrows[sent], true});
+    if (turn.received) messages.push_back({turn.time, &turns.messages[*turn.received], false});
+    for (const size_t sent : turn.sent) messages.push_back({turn.time, &turns.messages[sent], true});
   }
   return messages;
 }
@@ -116,8 +116,8 @@ std::optional<Story> tell_difference(const fs::path& first, const fs::path& seco
   const std::vector<std::string> nodes = harness::nodes_of(history_in(first));
   const Turns turns = read_turns(first, nodes, {}), again = read_turns(second, nodes, {});
   const auto are_equal = [](const OwnMessage& a, const OwnMessage& b) {
-    return std::tie(a.arrow->from, a.arrow->to, a.arrow->type, a.arrow->hash) ==
-           std::tie(b.arrow->from, b.arrow->to, b.arrow->type, b.arrow->hash);
+    return std::tie(a.arrow->from, a.arrow->to, a.arrow->type, a.arrow->fields) ==
+           std::tie(b.arrow->from, b.arrow->to, b.arrow->type, b.arrow->fields);
   };
   std::optional<Story> earliest;
   for (const std::string& node : nodes) {

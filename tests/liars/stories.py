@@ -2,7 +2,8 @@
 
 - it begins with one sentence, and has at most 25 rows;
 - it has the read that shows the violation, with the value that the read returned;
-- it shows or counts the faults if the violation needs one, and names none that came later.
+- it shows or counts the faults if the violation needs one, and names none that came later;
+- if no operation shows the violation, as with a crash, it ends with that violation.
 """
 
 import json
@@ -29,6 +30,10 @@ def flaws_of(story: Json, witness: Json, events: dict[int, Json], needs_a_fault:
     rows, sentence = story["moments"], story["sentence"]
     if len(rows) > MAX_ROWS:
         yield f"{len(rows)} rows"
+    if not witness["events"]:  # its sentence is that of the checker
+        if [row["kind"] for row in rows if row["kind"] != "remark"][-1] != "found":
+            yield "it does not end with the violation"
+        return
     if not re.fullmatch(r"[A-Z].*\.", sentence) or re.search(r"\. [A-Z]", sentence):
         yield "it does not begin with one sentence"
     marked = [row for row in rows if row["kind"] == "found"]

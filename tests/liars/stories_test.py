@@ -23,8 +23,7 @@ def needing_a_fault(harness, violated):
 @pytest.mark.parametrize("schedule", sorted(TREE.glob("tests/schedules/planted/*")), ids=lambda file: file.stem)
 def test_a_short_schedule(harness, schedule):
     ended = harness("run --sim --json --bug", schedule.stem, "--schedule", schedule, expect=INVALID)
-    stories = expect_good_stories(harness, needing_a_fault(harness, ended.violated))
-    assert stories or "crashes" in ended.violated, "only a failed assertion of the node needs no story"
+    assert expect_good_stories(harness, needing_a_fault(harness, ended.violated))
 
 
 # Only real nodes have these two faults. serve-unsynced is the simulated relative of the bug that needs power-loss.

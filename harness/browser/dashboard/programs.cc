@@ -21,7 +21,7 @@ constexpr size_t kMaxLogLines = 20, kMaxTraffic = 100, kMaxRequests = 8;
 constexpr int kMaxTrafficOfAKind = 3, kMaxAnswer = 4'000;
 constexpr std::chrono::milliseconds kOverdue{300};
 
-bool is_same_kind(const Arrow& a, const Arrow& b) { return a.from == b.from && a.to == b.to && a.type == b.type; }
+bool is_same_kind(const Message& a, const Message& b) { return a.from == b.from && a.to == b.to && a.type == b.type; }
 
 }  // namespace
 
@@ -45,7 +45,7 @@ void ProgramWatch::read_logs(const std::function<void(const std::string&)>& note
           note(fmt::format("{}: {}", name, changes_between(log.state, state)));
         log.state = std::move(state);
       } else {
-        log.lines.push_back(clip(line, kMaxArrowBody));
+        log.lines.push_back(clip(line, kMaxShownFields));
         if (log.lines.size() > kMaxLogLines) log.lines.pop_front();
       }
     }
@@ -62,7 +62,7 @@ std::expected<void, std::string> ProgramWatch::request(const std::string& node, 
   if (running == cluster_.running().end() || running->second->process() == nullptr)
     return std::unexpected(fmt::format("{} is not running", node));
   const int64_t number = cluster_.next_request_of(kUser);
-  requests_[number] = Map{{"node", node}, {"body", clip(checkers::to_json(body), kMaxArrowBody)}};
+  requests_[number] = Map{{"node", node}, {"body", clip(checkers::to_json(body), kMaxShownFields)}};
   if (requests_.size() > kMaxRequests) requests_.erase(requests_.begin());
   body.set("msg_id", number);
   const Value envelope = Map{{"id", cluster_.sent(kUser, node)}, {"src", kUser}, {"dest", node}, {"body", body}};
@@ -72,7 +72,7 @@ std::expected<void, std::string> ProgramWatch::request(const std::string& node, 
 }
 
 void ProgramWatch::hear(bool is_sent, const Value& envelope) {
-  const Arrow arrow = arrow_of(envelope, loop_.now().time_since_epoch());
+  const Message arrow = message_of(envelope, loop_.now().time_since_epoch());
   if (arrow.from == "clock" || arrow.to == "clock") return;
   const auto asked = requests_.find(envelope["body"]["in_reply_to"].integer());
   if (arrow.to == kUser && asked != requests_.end())
@@ -80,7 +80,7 @@ void ProgramWatch::hear(bool is_sent, const Value& envelope) {
   const int64_t id = envelope["id"].integer();
   if (!is_sent) {
     const auto sent = std::ranges::find_if(traffic_, [&](const Traffic& each) {
-      return each.awaited_since && is_same_kind(each.arrow, arrow) && each.arrow.hash == arrow.hash &&
+      return each.awaited_since && is_same_kind(each.arrow, arrow) && each.arrow.fields == arrow.fields &&
              each.first_id <= id;
     });
     if (sent != traffic_.end()) return sent->awaited_since.reset();
@@ -92,11 +92,11 @@ void ProgramWatch::hear(bool is_sent, const Value& envelope) {
 }
 
 // Only the last few of a kind are kept, so that numbered heartbeats do not push out all other messages.
-ProgramWatch::Traffic& ProgramWatch::traffic_for(const Arrow& arrow, int64_t id) {
+ProgramWatch::Traffic& ProgramWatch::traffic_for(const Message& arrow, int64_t id) {
   const auto is_like = [&arrow](const Traffic& each) { return is_same_kind(each.arrow, arrow); };
   const auto last = std::ranges::find_if(traffic_, is_like);
   const bool among_nodes = cluster_.is_node(arrow.from) && cluster_.is_node(arrow.to);
-  if (among_nodes && last != traffic_.end() && last->arrow.hash == arrow.hash) return *last;
+  if (among_nodes && last != traffic_.end() && last->arrow.fields == arrow.fields) return *last;
   int alike = 0;
   std::erase_if(traffic_, [&](const Traffic& each) { return is_like(each) && ++alike >= kMaxTrafficOfAKind; });
   if (traffic_.size() == kMaxTraffic) traffic_.pop_back();
@@ -116,7 +116,7 @@ Value ProgramWatch::snapshot() const {
     messages.push_back(Map{{"from", shown(arrow.from)},
                            {"to", shown(arrow.to)},
                            {"type", arrow.type},
-                           {"body", arrow.body},
+                           {"body", clip(arrow.fields, kMaxShownFields)},
                            {"count", count},
                            {"fate", is_overdue      ? "overdue"
                                     : awaited_since ? "flying"

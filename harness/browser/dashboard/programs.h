@@ -36,12 +36,12 @@ class ProgramWatch {
     std::deque<std::string> lines = {};
   };
   struct Traffic {  // equal messages in a row on one link
-    Arrow arrow;
+    Message arrow;
     int64_t first_id = 0, count = 0;
     std::optional<checkers::Nanos> awaited_since = {};  // when the first was sent after the last one that arrived
   };
   void hear(bool is_sent, const checkers::Value& envelope);
-  Traffic& traffic_for(const Arrow& arrow, int64_t id);
+  Traffic& traffic_for(const Message& arrow, int64_t id);
 
   Loop& loop_;
   maelstrom::Cluster& cluster_;

@@ -124,10 +124,10 @@ Value differing_of(const History& history) {
   return differing;
 }
 
-// For each finding the names of its checkers, the leading one first.
-Value checkers_by_finding(const checkers::Judgement& judgement) {
+// For each finding the names of its checkers, the leading one first. The page begins with the first story.
+Value checkers_by_finding(const checkers::Judgement& judgement, const std::vector<WitnessStory>& stories) {
   List findings;
-  for (const Finding& finding : findings_of(judgement)) {
+  for (const Finding& finding : findings_of(judgement, stories.empty() ? "" : stories.front().subject.checker)) {
     List names(1, finding.lead->checker);
     for (const checkers::Result* other : finding.others) names.emplace_back(other->checker);
     findings.emplace_back(std::move(names));
@@ -163,7 +163,7 @@ std::string report_json(const History& history, const checkers::Judgement& judge
   Value report;
   report.set("title", facts.title);
   report.set("store", facts.store.empty() && !history.test.promises.empty() ? history.test.system : facts.store);
-  report.set("findings", checkers_by_finding(judgement));
+  report.set("findings", checkers_by_finding(judgement, facts.stories));
   report.set("logs", facts.logs);
   report.set("judgement", checkers::to_value(judgement));
   const std::string losses = allowed_losses(judgement, history.test);
@@ -182,9 +182,14 @@ std::string report_json(const History& history, const checkers::Judgement& judge
   for (const WitnessStory& each : facts.stories) {
     constexpr size_t kMaxSteppers = 3;  // for each checker
     Value story = to_value(each.story);
-    if (each.witness < kMaxSteppers) story.set("stepper", each.story.stepper);
-    stories.emplace_back(
-        Map{{"checker", each.checker}, {"witness", static_cast<int64_t>(each.witness)}, {"story", std::move(story)}});
+    if (each.subject.witness < kMaxSteppers) story.set("stepper", each.story.stepper);
+    if (each.subject.allowed) {
+      report.set("story_of_loss", std::move(story));
+      continue;
+    }
+    stories.emplace_back(Map{{"checker", each.subject.checker},
+                             {"witness", static_cast<int64_t>(each.subject.witness)},
+                             {"story", std::move(story)}});
   }
   report.set("stories", std::move(stories));
   report.set("ring", facts.ring);

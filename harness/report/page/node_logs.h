@@ -4,12 +4,10 @@
 #include <cstddef>
 #include <filesystem>
 
-#include "checkers/history.h"
+#include "harness/report/log_excerpts.h"
 
 namespace harness {
 
-// The logs share this many bytes equally. A longer log keeps its beginning and its end.
-inline constexpr size_t kMaxLogBytes = size_t{2} << 20;
 inline constexpr size_t kMaxLogLineBytes = 500;
 
 // Returns a list with a map for each log in `run`/nodes that is not empty:

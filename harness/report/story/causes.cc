@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
-#include <tuple>
 
 #include "checkers/common/effects.h"
 #include "harness/report/story/trace.h"
@@ -23,8 +23,10 @@ bool in_force(const FaultBand& band, Nanos from, Nanos to) {
 
 class Suspects {
  public:
-  Suspects(const Background& background, const Story& story, const Clues& clues)
-      : messages_(background.messages), story_(story), clues_(clues) {
+  explicit Suspects(const Draft& draft) : draft_(draft), operations_(draft.selection.chosen) {
+    const Story& story = draft.story;
+    const Selection& selection = draft.selection;
+    operations_.append_range(selection.rivals);
     for (const Homes& homes : story.homes) nodes_.insert(homes.nodes.begin(), homes.nodes.end());
     for (const Moment& moment : story.moments) {
       begin_ = std::min(begin_, moment.time);
@@ -32,23 +34,23 @@ class Suspects {
       lost_messages_ |= moment.kind == Moment::Kind::kUndelivered && moment.weight != Moment::Weight::kContext;
     }
     // Logs show what happened before the last right read. Without them, nothing is known to have gone wrong until then.
-    if (!clues.logged && clues.right) begin_ = *clues.right;
-    for (const Operation* operation : clues.operations) {
+    // A sum that was never right may have gone wrong with its first update.
+    if (!is_logged() && draft.contradiction.kind == Contradiction::Kind::kSum) begin_ = selection.all.front()->start();
+    if (!is_logged() && selection.turn.right != nullptr) begin_ = selection.turn.right->start();
+    for (const Operation* operation : operations_) {
       if (operation->final()) continue;  // it comes after all faults
       nodes_.insert(operation->node());
       for (const std::string& node : operation->acks()) nodes_.insert(node);
       for (const Value& attempt : operation->field("attempts").list()) nodes_.insert(attempt["node"].string());
     }
-    const std::vector<FaultBand>& bands = background.bands;
-    for (const Clues::NodeAt& at : clues.restarts) {
+    const std::vector<FaultBand>& bands = draft.background.bands;
+    for (const Clues::NodeAt& at : draft.clues.restarts) {
       const auto last = std::find_if(bands.rbegin(), bands.rend(), [&](const FaultBand& band) {
         return band.kind == "down" && band.node == at.first && band.from->time <= at.second;
       });
-      if (last == bands.rend()) continue;
-      outages_.insert(&*last);
-      if (at.second == clues.gone) fatal_ = &*last;
+      if (last != bands.rend()) outages_.insert(&*last);
     }
-    for (const Clues::NodeAt& at : clues.unsafe) {
+    for (const Clues::NodeAt& at : draft.clues.unsafe) {
       const auto next = std::find_if(bands.begin(), bands.end(), [&](const FaultBand& band) {
         return band.kind == "down" && band.node == at.first && band.from->time >= at.second;
       });
@@ -60,15 +62,14 @@ class Suspects {
   }
 
   bool had_a_part(const FaultBand& band) const {
-    if (silences_.contains(&band) || (outages_.contains(&band) && band.from->time <= clues_.settled)) return true;
+    if (silences_.contains(&band) || (outages_.contains(&band) && band.from->time <= settled_)) return true;
     // A store may go on answering from memory after its disk has failed a call.
-    if (band.kind == "disk-bad" && !band.effects.empty() && in_force(band, clues_.focus.first, clues_.settled))
-      return true;
-    if (!in_force(band, begin_, clues_.settled)) return false;
+    if (band.kind == "disk-bad" && !band.effects.empty() && in_force(band, written_, settled_)) return true;
+    if (!in_force(band, begin_, settled_)) return false;
     const Effect effect = checkers::effect_of(*band.from);
-    if (!clues_.logged) return effect != Effect::kCut || may_have_lost_a_message(band);
+    if (!is_logged()) return effect != Effect::kCut || may_have_lost_a_message(band);
     if (!hits_the_nodes(band)) return false;
-    if (!clues_.explained) return true;
+    if (!draft_.clues.explained) return true;
     switch (effect) {
       case Effect::kJoins:
       case Effect::kLeaves:
@@ -79,22 +80,10 @@ class Suspects {
       case Effect::kClientsCut:
         return meets_an_operation(band, true);
       case Effect::kClockOff:
-        return clues_.clocks && meets_an_operation(band, false);
+        return draft_.clues.clocks && meets_an_operation(band, false);
       default:
         return meets_an_operation(band, false) || meets(band, Moment::Kind::kKept);
     }
-  }
-
-  // Lower is more relevant.
-  std::tuple<int, bool, Nanos> rank_of(const FaultBand& band) const {
-    if (&band == fatal_) return {-1, false, Nanos{0}};
-    const Effect effect = checkers::effect_of(*band.from);
-    const bool destroys = effect == Effect::kDiskLost || effect == Effect::kStorageLost || band.from->f == "cut-power";
-    const bool severs = band.kind == "down" || band.kind == "cut";
-    const int severity = outages_.contains(&band) ? 0 : destroys ? 1 : silences_.contains(&band) ? 2 : severs ? 3 : 4;
-    const auto [start, end] = clues_.focus;
-    const bool over = !in_force(band, start, Nanos::max());
-    return {severity, over, over ? start - band.to->time : std::max(band.from->time - end, Nanos{0})};
   }
 
   bool hits_the_nodes(const FaultBand& band) const {
@@ -107,6 +96,8 @@ class Suspects {
   }
 
  private:
+  bool is_logged() const { return draft_.selection.life != nullptr; }
+
   // The fault that explains a hint at `time`, or null. A node counts as silent for a while after the fault is over.
   const FaultBand* last_silence(const std::vector<FaultBand>& bands, Nanos time) const {
     const FaultBand* last = nullptr;
@@ -128,7 +119,7 @@ class Suspects {
   }
 
   bool meets(const FaultBand& band, Moment::Kind kind) const {
-    return std::any_of(story_.moments.begin(), story_.moments.end(), [&](const Moment& moment) {
+    return std::any_of(draft_.story.moments.begin(), draft_.story.moments.end(), [&](const Moment& moment) {
       return moment.kind == kind && moment.weight != Moment::Weight::kContext &&
              in_force(band, moment.time, moment.time + kUnderWay);
     });
@@ -136,7 +127,7 @@ class Suspects {
 
   // A client that misses an answer tries again, or gives up: its operation is `troubled`.
   bool meets_an_operation(const FaultBand& band, bool troubled) const {
-    return std::any_of(clues_.operations.begin(), clues_.operations.end(), [&](const Operation* each) {
+    return std::any_of(operations_.begin(), operations_.end(), [&](const Operation* each) {
       if (each->final() || (troubled && each->ok() && each->field("attempts").list().size() < 2)) return false;
       return in_force(band, each->start(), each->end() + kUnderWay);
     });
@@ -145,54 +136,61 @@ class Suspects {
   // How long copies and messages are taken to be on their way.
   static constexpr std::chrono::milliseconds kUnderWay{20};
 
-  const Messages& messages_;
-  const Story& story_;
-  const Clues& clues_;
+  const Draft& draft_;
+  const Messages& messages_ = draft_.background.messages;
+  const Nanos settled_ = settled_at(draft_), written_ = focus_of(draft_).first;
+  std::vector<const Operation*> operations_;
   std::set<std::string> nodes_;
   std::set<const FaultBand*> outages_, silences_;
-  const FaultBand* fatal_ = nullptr;  // the outage that took the last copy
   Nanos begin_ = Nanos::max();
   bool lost_messages_ = false;
 };
 
-}  // namespace
-
-std::vector<const checkers::Event*> faults_with_a_part(const Background& background, const Story& story,
-                                                       const Clues& clues) {
-  const Suspects suspects(background, story, clues);
-  std::vector<const FaultBand*> bands;
-  for (const FaultBand& band : background.bands) {
-    if (suspects.had_a_part(band)) bands.push_back(&band);
-  }
-  std::ranges::stable_sort(bands, {}, [&](const FaultBand* band) { return suspects.rank_of(*band); });
-  std::set<const checkers::Event*> known;
+// A fault has a band for each of its nodes, and those are adjacent.
+std::vector<const checkers::Event*> faults_with_a_band(const Background& background, const auto& counts) {
   std::vector<const checkers::Event*> faults;
-  for (const FaultBand* band : bands) {
-    if (known.insert(band->from).second) faults.push_back(band->from);
+  for (const FaultBand& band : background.bands) {
+    if ((faults.empty() || faults.back() != band.from) && counts(band)) faults.push_back(band.from);
   }
   return faults;
+}
+
+}  // namespace
+
+std::vector<const checkers::Event*> faults_with_a_part(const Draft& draft) {
+  const Suspects suspects(draft);
+  return faults_with_a_band(draft.background, [&suspects](const FaultBand& band) { return suspects.had_a_part(band); });
 }
 
 std::vector<const checkers::Event*> faults_before(const Background& background, Nanos time) {
-  std::set<const checkers::Event*> known;
-  std::vector<const checkers::Event*> faults;
-  for (const FaultBand& band : background.bands) {
-    if (band.from->time <= time && known.insert(band.from).second) faults.push_back(band.from);
-  }
-  return faults;
+  return faults_with_a_band(background, [time](const FaultBand& band) { return band.from->time <= time; });
 }
 
-Nanos known_as_lost(const Operation& write, const std::vector<const Operation*>& reads) {
-  const Trace trace(write);
+std::pair<Nanos, Nanos> focus_of(const Draft& draft) {
+  const std::vector<const Operation*>& chosen = draft.selection.chosen;
+  const auto first = std::ranges::find_if_not(chosen, [](const Operation* each) { return is_read(*each); });
+  for (const Operation* each : {draft.contradiction.write, first != chosen.end() ? *first : draft.contradiction.read}) {
+    if (each != nullptr) return {each->start(), each->end()};
+  }
+  return {draft.shown_at(), draft.shown_at()};
+}
+
+// Without change logs, an addition is known to be gone once every node that is ever read has shown that for good.
+Nanos settled_at(const Draft& draft) {
+  const Operation* write = draft.contradiction.write;
+  if (draft.selection.life != nullptr || draft.contradiction.kind != Contradiction::Kind::kMissing ||
+      access_of(*write) != Access::kInsert || !draft.subject.is(Family::kLoss))
+    return std::min(draft.shown_at(), draft.clues.gone);
+  const Trace trace(*write);
   std::map<std::string, Nanos> missed;  // by node: the first miss since any read showed the write
-  for (const Operation* read : reads) missed[read->node()] = Nanos::max();
-  for (auto read = reads.rbegin(); read != reads.rend(); ++read) {
-    if ((*read)->invoked < write.returned || trace.in(**read)) break;
-    missed[(*read)->node()] = (*read)->end();
+  for (const Operation* read : draft.selection.reads) missed[read->node()] = Nanos::max();
+  for (const Operation* read : draft.selection.reads | std::views::reverse) {
+    if (read->invoked < write->returned || trace.in(*read)) break;
+    missed[read->node()] = read->end();
   }
   Nanos last{0};
   for (const auto& [node, time] : missed) last = std::max(last, time);
-  return last;
+  return std::min(draft.shown_at(), last);
 }
 
 }  // namespace harness

@@ -19,12 +19,6 @@ std::vector<const Operation*> latest_first(std::vector<const Operation*> operati
   return operations;
 }
 
-Contradiction by_origin(const Operation& read, const Origin& origin) {
-  if (origin.refused != nullptr) return {Clash::kFailedSeen, &read, origin.refused};
-  if (value_written(*origin.newer)) return {Clash::kMissing, &read, origin.newer};
-  return {Clash::kWentBack, &read, nullptr, origin.newer};
-}
-
 // A register need not show a write if it shows another one that may have come later. Nor need a set reflect a removal
 // that names no tags, if the member may have been added again.
 bool may_be_replaced(const Operation& write, const Operation& read, const Selection& selection) {
@@ -49,7 +43,7 @@ std::optional<Contradiction> by_writes(const Operation& read, const Subject& sub
   std::optional<Contradiction> missing;
   for (const Operation* write : latest_first(selection.chosen)) {
     const Trace trace(*write);
-    if (is_read(*write) || !trace.shows_in(read)) continue;
+    if (is_read(*write) || write == &read || !trace.shows_in(read)) continue;
     const bool shown = trace.in(read), before = write->ok() && write->returned < read.invoked;
     if (write->failed() && shown && subject.is(Family::kFailedWrite))
       return Contradiction{Clash::kFailedSeen, &read, write};
@@ -97,24 +91,23 @@ Contradiction contradiction_of(const Subject& subject, const Selection& selectio
                               latest(checkers::Op::kDelete)};
     if (clash.read != nullptr && clash.write != nullptr && clash.earlier != nullptr) return clash;
   }
-  // The gist of such a proof begins with the operation that it blames. Others may overlap that, and return later.
-  if (const checkers::Text& gist = subject.found->proof.gist; subject.is(Anomaly::kNoOrder) && !gist.empty()) {
-    const auto blamed = std::ranges::find(cited, gist.parts.front().event, &Operation::invoked);
-    if (blamed != cited.end()) return {Clash::kOther, *blamed};
+  // A gist may begin with the operation that the proof blames. Others may overlap that, or follow it as evidence.
+  const checkers::Text& gist = subject.found->proof.gist;
+  const auto blamed = std::ranges::find(cited, gist.empty() ? -1 : gist.parts.front().event, &Operation::invoked);
+  if (blamed != cited.end() && (subject.is(Anomaly::kNoOrder) || !has_seen_state(**blamed)))
+    return {Clash::kOther, *blamed};
+  std::vector<const Operation*> earlier = cited;
+  std::erase_if(earlier, [](const Operation* each) { return !has_seen_state(*each); });
+  const std::vector<const Operation*> reads = blamed != cited.end() ? std::vector{*blamed} : earlier;
+  for (const Operation* read : reads) {
+    if (selection.wrong.contains(read) || selection.missed_increment != nullptr)
+      return {Clash::kSum, read, selection.missed_increment};
   }
-  for (const Operation* each : cited) {
-    const auto origin = selection.wrong.find(each);
-    if (origin != selection.wrong.end() && origin->second.newer != nullptr) return by_origin(*each, origin->second);
-    const Operation* increment = is_read(*each) && each->ok() ? selection.missed_increment : nullptr;
-    if (origin != selection.wrong.end() || increment != nullptr) return {Clash::kSum, each, increment};
-  }
-  std::vector<const Operation*> reads = cited;
-  std::erase_if(reads, [](const Operation* each) { return !is_read(*each) || !each->ok(); });
   for (const Operation* read : reads) {
     if (const auto found = by_writes(*read, subject, selection)) return *found;
   }
   for (const Operation* read : reads) {
-    if (const auto found = by_reads(*read, reads, selection)) return *found;
+    if (const auto found = by_reads(*read, earlier, selection)) return *found;
   }
   const Operation* read = reads.empty() ? nullptr : reads.front();
   if (!selection.sides.empty()) return {Clash::kDiverged, read, selection.sides.back().write};

@@ -7,17 +7,12 @@
 #include <utility>
 
 #include "checkers/explain.h"
-#include "checkers/formats/syntax/json.h"
 #include "harness/report/story/draft.h"
 
 namespace harness {
 namespace {
 
 using checkers::Value;
-
-Value field_of(const Message& message, std::string_view name) {
-  return checkers::parse_json(message.fields).value_or(Value())[name];
-}
 
 // A disk answers writes in their order, and reads too.
 struct DiskTraffic {

@@ -4,7 +4,6 @@
 #include <map>
 #include <optional>
 
-#include "harness/report/story/origin.h"
 #include "harness/report/story/trace.h"
 
 namespace harness {

@@ -1,49 +1,16 @@
-// The rows of a story for the faults that causes.h has chosen.
-#include <fmt/format.h>
-
+// The rows of a story for faults: those that causes.h has chosen, those of a period, or those of a shrunk schedule.
 #include <algorithm>
-#include <functional>
-#include <ranges>
 #include <set>
 
-#include "checkers/common/effects.h"
 #include "checkers/durability/tour.h"
-#include "checkers/explain.h"
-#include "harness/report/story/draft.h"
+#include "harness/report/story/causes.h"
 #include "harness/report/story/phrases.h"
-#include "harness/report/story/trace.h"
 
 namespace harness {
 namespace {
 
 using checkers::Event;
 using checkers::Operation;
-
-void gather_clues(Draft& draft, checkers::Nanos end) {
-  const Selection& selection = draft.selection;
-  const Operation* write = draft.contradiction.write;
-  Clues& clues = draft.clues;
-  clues.operations = selection.chosen;
-  clues.operations.insert(clues.operations.end(), selection.rivals.begin(), selection.rivals.end());
-  clues.logged = selection.life != nullptr;
-  clues.settled = std::min(end, clues.gone);
-  // A sum that was never right may have gone wrong with its first update.
-  if (selection.turn.right != nullptr) {
-    clues.right = selection.turn.right->start();
-  } else if (draft.contradiction.kind == Contradiction::Kind::kSum) {
-    clues.right = selection.all.front()->start();
-  }
-  const auto first_write =
-      std::ranges::find_if_not(selection.chosen, [](const Operation* each) { return is_read(*each); });
-  const Operation* focus = write != nullptr                        ? write
-                           : first_write != selection.chosen.end() ? *first_write
-                                                                   : draft.contradiction.read;
-  clues.focus = focus != nullptr ? std::pair(focus->start(), focus->end()) : std::pair(end, end);
-  // Only a read of a whole collection shows that an addition is gone.
-  if (!clues.logged && draft.contradiction.kind == Contradiction::Kind::kMissing &&
-      access_of(*write) == Access::kInsert && draft.subject.is(Family::kLoss))
-    clues.settled = std::min(end, known_as_lost(*write, selection.reads));
-}
 
 // States the circumstances of a violation that a reader may overlook. They are facts, and not called its cause.
 void note_circumstances(Draft& draft) {
@@ -55,78 +22,31 @@ void note_circumstances(Draft& draft) {
         "the reply. The store must run such requests in order, so the history records the read as starting after the "
         "write.");
   if (draft.contradiction.kind != Contradiction::Kind::kMissing) return;
-  const Operation& write = *draft.contradiction.write;
-  const std::vector<FaultBand>& bands = draft.story.bands;
-  const FaultBand* cut = nullptr;  // the first after the write that undid something
-  for (const FaultBand& band : bands) {
-    const bool undid = std::ranges::any_of(band.effects, [](const FileEffect& each) {
-      return each.kind == FileEffect::Kind::kUndone || each.kind == FileEffect::Kind::kTorn;
-    });
-    if (undid && band.from->time >= write.start() && (cut == nullptr || band.from->time < cut->from->time)) cut = &band;
-  }
-  if (cut != nullptr)
-    notes.push_back(fmt::format("At {}, {}.", checkers::seconds(cut->from->time), effects_in_words(*cut).back()));
   const auto uses_lww = [](const Moment& each) { return each.node == "lww-kv"; };
   if (std::ranges::any_of(draft.story.moments, uses_lww))
     notes.emplace_back("The nodes use lww-kv, where last-write-wins keeps only one of two concurrent writes.");
 }
 
 // Any fault of a short schedule may explain why a node's state changed. Slow clocks are left out, because they
-// only decide whose timer goes off first, which the states show.
-// Returns false if there are too many faults for that.
-bool add_faults_behind_states(Draft& draft, checkers::Nanos end) {
+// only decide whose timer goes off first, which the states show. Returns nothing if there are too many faults.
+std::vector<const Event*> faults_behind_states(const Background& background, checkers::Nanos end) {
   constexpr size_t kFew = 6;
-  const auto is_no_drift = [](const Event* each) { return each->f != "drift-clock"; };
-  std::vector<const Event*> all;
-  for (const FaultBand& band : draft.background.bands) {
-    if (band.from->time <= end && is_no_drift(band.from) && std::ranges::count(all, band.from) == 0)
-      all.push_back(band.from);
-  }
-  if (all.empty() || all.size() > kFew) return false;
-  std::erase_if(draft.faults, std::not_fn(is_no_drift));
-  std::erase_if(all, [&draft](const Event* each) { return std::ranges::count(draft.faults, each) > 0; });
-  draft.faults.insert(draft.faults.end(), all.begin(), all.end());
-  return true;
+  std::vector<const Event*> all = faults_before(background, end);
+  std::erase_if(all, [](const Event* each) { return each->f == "drift-clock"; });
+  return !background.states.empty() && all.size() <= kFew ? all : std::vector<const Event*>();
 }
 
-void put_needed_faults_first(Draft& draft, checkers::Nanos end) {
-  for (const Event* fault : draft.background.operations.faults()) {
-    if (!draft.is_violation() || fault->time > end ||
-        std::ranges::count(draft.background.needed_faults, fault->index) == 0)
-      continue;
-    std::erase(draft.faults, fault);
-    draft.faults.insert(draft.faults.begin(), fault);
-    draft.story.needed_faults.push_back(fault->index);
-  }
-}
-
-// Damage to files may show only much later.
-std::vector<const Event*> last_faults_with_effects(const Background& background, checkers::Nanos end) {
-  std::vector<const Event*> faults;
-  for (const FaultBand& band : background.bands) {
-    if (!band.effects.empty() && band.from->time <= end && std::ranges::count(faults, band.from) == 0)
-      faults.push_back(band.from);
-  }
-  if (faults.size() > kMaxNamedFaults) faults.erase(faults.begin(), faults.end() - kMaxNamedFaults);
-  return faults;
-}
-
-void add_effects(Draft& draft, const FaultBand& band, Moment::Weight weight) {
-  for (std::string& text : effects_in_words(band))
-    draft.add(weight, band.from->time, Moment::Kind::kFault, "", std::move(text)).event = band.from->index;
-}
-
-// Shrinking leaves few stalls. Of many, only the longest that overlap the operation in question get rows.
+// Shrinking leaves few stalls. Of many, only the longest that overlap the operation in question get rows, or the
+// last ones if there is no such operation.
 void add_stall_rows(Draft& draft, const FaultBand& band, checkers::Nanos end, Moment::Weight weight) {
   auto stalls = stalls_during(band, end);
-  if (stalls.size() > kMaxShownStalls) {
-    std::erase_if(stalls, [focus = draft.clues.focus](const auto& each) {
+  if (stalls.size() > kMaxShownStalls && !draft.subject.is_of_a_period()) {
+    std::erase_if(stalls, [focus = focus_of(draft)](const auto& each) {
       return each.first > focus.second || each.first + each.second.length < focus.first;
     });
-    std::ranges::stable_sort(stalls, std::greater(), [](const auto& each) { return each.second.length; });
-    stalls.resize(std::min(stalls.size(), kMaxShownStalls));
-    std::ranges::stable_sort(stalls, {}, [](const auto& each) { return each.first; });
+    std::ranges::stable_sort(stalls, {}, [](const auto& each) { return each.second.length; });
   }
+  if (stalls.size() > kMaxShownStalls) stalls.erase(stalls.begin(), stalls.end() - kMaxShownStalls);
   for (const auto& [time, stall] : stalls) {
     // Rows may be sorted by their events, and a stall has none of its own.
     const auto before =
@@ -136,38 +56,47 @@ void add_stall_rows(Draft& draft, const FaultBand& band, checkers::Nanos end, Mo
   }
 }
 
-// What nodes logged when they started after a fault of the story, and what else was unusual since.
-void add_log_lines(Draft& draft, checkers::Nanos end, Moment::Weight weight) {
-  const std::vector<FaultBand>& bands = draft.story.bands;
-  checkers::Nanos begin = checkers::Nanos::max();
-  for (const FaultBand& band : bands) begin = std::min(begin, band.from->time);
-  const bool has_nodes = !draft.story.among_clients;
-  for (const LogLine& line : draft.background.log_lines) {
-    const bool at_start = line.restart != nullptr;
-    if (line.time < begin || line.time > end || std::ranges::count(draft.background.nodes, line.node) == 0) continue;
-    if (at_start && std::ranges::count(bands, line.restart, &FaultBand::restarted) == 0) continue;
-    draft.add(at_start ? weight : Moment::Weight::kCarrier, line.time, Moment::Kind::kState, has_nodes ? line.node : "",
-              fmt::format("{} logs: {}", line.node, line.text));
+// The rows of one fault on one node, unless the story has them. Its end gets a row if that comes by `end`.
+void add_band(Draft& draft, const FaultBand& band, Moment::Weight weight, checkers::Nanos end) {
+  const auto add = [&draft](const Event& event, Moment::Weight its_weight, std::string text) {
+    const auto is_same = [&](const Moment& row) { return row.event == event.index && row.text == text; };
+    if (std::ranges::none_of(draft.story.moments, is_same))
+      draft.add(its_weight, event.time, Moment::Kind::kFault, "", std::move(text)).event = event.index;
+  };
+  const size_t nodes = draft.background.nodes.size();
+  const Moment::Weight of_details = std::max(weight, Moment::Weight::kCause);
+  const auto is_this = [&band](const FaultBand& each) { return each.from == band.from && each.node == band.node; };
+  if (std::ranges::none_of(draft.story.bands, is_this)) {
+    draft.story.bands.push_back(band);
+    add(*band.from, weight, text_of_fault(*band.from, nodes));
+    for (std::string& text : effects_in_words(band)) add(*band.from, of_details, std::move(text));
+    add_stall_rows(draft, band, end, of_details);
   }
+  const bool lasts = band.to != nullptr && (band.kind != "fault" || band.to->f != band.from->f);
+  if (lasts && band.to->time <= end)
+    add(*band.to, draft.subject.is_of_a_period() ? weight : of_details, text_of_fault(*band.to, nodes));
 }
 
-// A tour brings to light what earlier faults did, so the last of those belong to the story.
-void add_faults_before_tour(Draft& draft, checkers::Nanos end) {
-  constexpr size_t kShown = 3;
-  const std::optional<checkers::Nanos> tour = checkers::start_of_tour(draft.history);
-  if (!draft.is_violation() || !tour || *tour >= end) return;
-  draft.faults_before_tour = faults_before(draft.background, *tour);
-  for (const Event* fault : *draft.faults_before_tour | std::views::reverse | std::views::take(kShown)) {
-    if (!std::ranges::contains(draft.faults, fault)) draft.faults.push_back(fault);
-  }
+// Damage may show only much later. So if no fault overlaps the story, it gets the last ones that changed files. A tour
+// brings to light what any of the last faults did.
+std::vector<const Event*> last_of_earlier_faults(const Draft& draft) {
+  std::vector<const Event*> faults = draft.earlier_faults;
+  std::erase_if(faults, [&draft](const Event* fault) {
+    return !draft.is_of_tour && std::ranges::none_of(draft.background.bands, [fault](const FaultBand& band) {
+      return band.from == fault && !band.effects.empty();
+    });
+  });
+  if (faults.size() > kMaxNamedFaults) faults.erase(faults.begin(), faults.end() - kMaxNamedFaults);
+  return faults;
 }
 
 // The circumstances name all faults of the story, because nothing shows which of them mattered.
-void choose_faults_to_name(Draft& draft) {
+void choose_faults_to_name(Draft& draft, const std::vector<const Event*>& faults) {
   // A fault explains neither an earlier read, nor why the store had refused a write and applied it.
   const auto& [kind, read, write, earlier] = draft.contradiction;
   const Operation* last = kind == Contradiction::Kind::kFailedSeen ? write : read;
-  for (const Event* each : std::span(draft.faults).subspan(draft.story.needed_faults.size())) {
+  for (const Event* each : faults) {
+    if (draft.is_violation() && std::ranges::contains(draft.background.run.needed_faults, each->index)) continue;
     if (last == nullptr || last->completion == nullptr || each->index < last->completion->index)
       draft.story.faults.push_back(each->index);
   }
@@ -176,58 +105,59 @@ void choose_faults_to_name(Draft& draft) {
 }  // namespace
 
 void add_faults(Draft& draft) {
+  const Background& background = draft.background;
   const checkers::Nanos end = draft.shown_at();
-  gather_clues(draft, end);
-  draft.faults = faults_with_a_part(draft.background, draft.story, draft.clues);
-  const bool all_matter = !draft.background.states.empty() && add_faults_behind_states(draft, end);
-  put_needed_faults_first(draft, end);
-  add_faults_before_tour(draft, end);
-  if (draft.faults.empty() && draft.is_violation()) {
-    draft.earlier_faults = faults_before(draft.background, std::min(end, draft.clues.settled));
-    if (draft.earlier_faults.size() == 1) draft.faults = draft.earlier_faults;
+  std::vector<const Event*> faults = faults_behind_states(background, end);
+  const bool all_matter = !faults.empty();
+  if (!all_matter) faults = faults_with_a_part(draft);
+  const checkers::Nanos tour = checkers::start_of_tour(draft.history).value_or(end);
+  draft.is_of_tour = draft.is_violation() && tour < end;
+  if (draft.is_of_tour || (draft.is_violation() && faults.empty() && background.run.needed_faults.empty()))
+    draft.earlier_faults = faults_before(background, draft.is_of_tour ? tour : settled_at(draft));
+  if (faults.empty() && draft.earlier_faults.size() == 1) faults = draft.earlier_faults;
+  choose_faults_to_name(draft, faults);
+  for (const Event* each : last_of_earlier_faults(draft)) {
+    if (!std::ranges::contains(faults, each)) faults.push_back(each);
   }
-  choose_faults_to_name(draft);
-  if (draft.faults.empty() && !draft.earlier_faults.empty())
-    draft.faults = last_faults_with_effects(draft.background, end);
-  std::set<const Event*> told;
-  const auto add = [&](const Event* event, Moment::Weight weight) {
-    if (event == nullptr || event->time > end || !told.insert(event).second) return;
-    draft.add(weight, event->time, Moment::Kind::kFault, "", text_of_fault(*event, draft.background.nodes.size()))
-        .event = event->index;
-  };
   // All faults have the same weight, so that none stands out by chance.
-  const bool are_few = draft.faults.size() <= kMaxNamedFaults;
-  const auto weight = are_few      ? Moment::Weight::kEssential
-                      : all_matter ? Moment::Weight::kCause
-                                   : Moment::Weight::kCarrier;
-  for (size_t i = 0; i < draft.faults.size(); ++i) {
-    add(draft.faults[i], i < draft.story.needed_faults.size() ? Moment::Weight::kEssential : weight);
-    for (const FaultBand& band : draft.background.bands) {  // a fault is shown on all its nodes
-      if (band.from != draft.faults[i]) continue;
-      draft.story.bands.push_back(band);
-      add_effects(draft, band, std::max(weight, Moment::Weight::kCause));
-      add_stall_rows(draft, band, end, std::max(weight, Moment::Weight::kCause));
-      if (band.kind == "fault" && band.to != nullptr && band.to->f == band.from->f) continue;  // it took only a moment
-      add(band.to, std::max(weight, Moment::Weight::kCause));
-    }
+  const auto weight = faults.size() <= kMaxNamedFaults ? Moment::Weight::kEssential
+                      : all_matter                     ? Moment::Weight::kCause
+                                                       : Moment::Weight::kCarrier;
+  for (const FaultBand& band : background.bands) {
+    if (std::ranges::contains(faults, band.from)) add_band(draft, band, weight, end);
   }
-  add_log_lines(draft, end, std::max(weight, Moment::Weight::kAftermath));
   note_circumstances(draft);
 }
 
 void add_faults_since(Draft& draft, checkers::Nanos since, Moment::Weight weight) {
   const checkers::Nanos end = draft.selection.end;
-  std::set<const checkers::Event*> told;
+  // The harness undoes all faults at the moment at which a scenario fails.
+  const checkers::Nanos last_end = end - checkers::Nanos(draft.subject.is(Anomaly::kFailedAssertion) ? 1 : 0);
   for (const FaultBand& band : draft.background.bands) {
-    if (band.from->time > end || (band.to != nullptr && band.to->time <= since)) continue;
-    draft.story.bands.push_back(band);
-    for (const checkers::Event* event : {band.from, band.to}) {
-      // The harness undoes all faults at the moment at which the scenario fails.
-      if (event == nullptr || (event == band.to && event->time >= end) || !told.insert(event).second) continue;
-      const std::string text = text_of_fault(*event, draft.background.nodes.size());
-      draft.add(weight, event->time, Moment::Kind::kFault, "", text).event = event->index;
-    }
+    if (band.from->time <= end && (band.to == nullptr || band.to->time > since))
+      add_band(draft, band, weight, last_end);
   }
+}
+
+// Shrinking has removed what the failure does not need, so the rest belongs to its story, also on other keys.
+void add_schedule(Draft& draft) {
+  const checkers::Nanos end = draft.end_of_rows();
+  std::set<int64_t> events;
+  for (const FaultBand& band : draft.background.bands) {
+    const bool is_needed = std::ranges::contains(draft.background.run.needed_faults, band.from->index);
+    if (!draft.is_violation() || band.from->time > end || !(is_needed || draft.shows_schedule)) continue;
+    add_band(draft, band, is_needed ? Moment::Weight::kEssential : Moment::Weight::kCause, end);
+    events.insert({band.from->index, (band.to != nullptr ? band.to : band.from)->index});
+    if (is_needed && !std::ranges::contains(draft.story.needed_faults, band.from->index))
+      draft.story.needed_faults.push_back(band.from->index);
+  }
+  for (const Operation& each : draft.background.operations.all()) {
+    if (!draft.shows_schedule || !checkers::is_of_main_phase(*each.invocation) || each.start() > end) continue;
+    if (!std::ranges::contains(draft.story.moments, each.invoked, &Moment::operation)) add_operation(draft, each);
+    events.insert(each.invoked);
+  }
+  for (Moment& row : draft.story.moments)
+    row.is_never_folded |= events.contains(row.event) || events.contains(row.operation);
 }
 
 }  // namespace harness

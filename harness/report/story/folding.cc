@@ -1,6 +1,7 @@
 // Cuts a story down to its limit of rows, the lightest rows first, and counts what is left out in a last row.
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 
 #include "checkers/explain.h"
@@ -29,7 +30,7 @@ std::vector<bool> rows_to_keep(const std::vector<Moment>& rows, size_t room, Mom
   }
   std::ranges::stable_sort(order, {},
                            [&](size_t i) { return std::pair(rows[i].weight, std::min(i, rows.size() - 1 - i)); });
-  std::vector<bool> kept(rows.size());
+  auto kept = rows | std::views::transform(&Moment::is_never_folded) | std::ranges::to<std::vector<bool>>();
   for (const size_t i : order) {
     const size_t needed = std::max<size_t>(by_operation.count(rows[i].operation), 1);
     if (kept[i] || needed > room) continue;
@@ -122,6 +123,7 @@ void choose_columns(Story& story) {
 Story with_fewer_rows(Story story, size_t room) {
   std::vector<Moment> rows = std::move(story.moments);
   std::erase_if(rows, [](const Moment& row) { return row.kind == Moment::Kind::kRemark; });
+  for (Moment& row : rows) row.is_never_folded = false;
   const std::vector<bool> kept = rows_to_keep(rows, room, Moment::Weight::kContext);
   story.moments.clear();
   for (size_t i = 0; i < rows.size(); ++i) {

@@ -177,8 +177,7 @@ class Follower {
       row.text += fmt::format(", although {} is not a replica of {}", change.node, draft_.subject.key);
       row.weight = Moment::Weight::kEssential;
     }
-    if (removed_from_.contains(change.node) && trail_.revival == nullptr) {
-      trail_.revival = &change;
+    if (removed_from_.contains(change.node) && !std::exchange(has_come_back_, true)) {
       row.text = fmt::format("{} gets {} back{}", change.node, it(), route_of(change));
       row.weight = Moment::Weight::kEssential;
     }
@@ -418,6 +417,7 @@ class Follower {
   const Operation* held_as_ = nullptr;              // Copy::holder for the change at hand; for a loss, what was lost
   std::map<Trail::Place, checkers::Nanos> gained_;  // when each place last got the write
   std::set<std::string> removed_from_;  // the replicas on which the central write replaced or removed this one
+  bool has_come_back_ = false;          // to one of those
   std::optional<size_t> loss_row_;      // the row of Trail::loss
   Telling telling_ = Telling::kAny;     // of Trail::loss
 };

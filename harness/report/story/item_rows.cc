@@ -3,13 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <fstream>
 #include <map>
 #include <set>
 #include <tuple>
 
 #include "checkers/explain.h"
-#include "checkers/formats/syntax/json.h"
 #include "harness/report/story/draft.h"
 #include "harness/report/story/phrases.h"
 
@@ -112,14 +110,6 @@ class ItemRows {
     return is_of_key && std::ranges::any_of(tags_, is_named) ? " with the tag of " + item_ : "";
   }
 
-  void add_delivery(const Message& message, const std::string& what, Moment::Weight weight) {
-    const std::string text =
-        message.received ? fmt::format("{} receives {} from {}", message.to, what, message.from)
-                         : fmt::format("{} sends {} to {}, and it never arrives", message.from, what, message.to);
-    const auto kind = message.received ? Moment::Kind::kDelivered : Moment::Kind::kUndelivered;
-    draft_.add(weight, message.received.value_or(message.sent), kind, message.to, text).peer = message.from;
-  }
-
   // Each kind of message gets one row for each link and fate. The first that brings the item to a node, or fails to,
   // says most, and the last that carries it. So does one that used to carry it, and now reaches a node without it.
   void add_carriers() {
@@ -129,7 +119,8 @@ class ItemRows {
     std::set<std::tuple<std::string, std::string, bool>> reached;          // nodes, each with a load and a fate
     const Message* last_repeat = nullptr;
     for (const Message& each : draft_.background.messages) {
-      if (each.sent < begin_ || each.received.value_or(each.sent) > end_ || each.from == each.to) continue;
+      if (each.sent < begin_ || each.received.value_or(each.sent) > end_ || each.from == each.to || each.passed_on)
+        continue;
       if (std::ranges::count(nodes, each.from) == 0 || std::ranges::count(nodes, each.to) == 0) continue;
       const std::string load = load_of(each);
       const bool arrives = each.received.has_value();
@@ -143,12 +134,13 @@ class ItemRows {
         last_repeat = is_first ? nullptr : &each;
       }
       const bool is_news = lacks || (!load.empty() && reached.emplace(each.to, load, arrives).second);
-      if (is_first) add_delivery(each, what, is_news ? Moment::Weight::kCause : Moment::Weight::kCarrier);
+      if (is_first) add_delivery(draft_, each, what, is_news ? Moment::Weight::kCause : Moment::Weight::kCarrier);
       if (!is_first) ++draft_.other_messages;
     }
     if (last_repeat == nullptr) return;
     --draft_.other_messages;
-    add_delivery(*last_repeat, checkers::excerpt(last_repeat->type) + load_of(*last_repeat), Moment::Weight::kCause);
+    add_delivery(draft_, *last_repeat, checkers::excerpt(last_repeat->type) + load_of(*last_repeat),
+                 Moment::Weight::kCause);
   }
 
   Held held_in(const Value& dump) const {
@@ -174,23 +166,13 @@ class ItemRows {
 
   void add_dumps() {
     std::map<std::string, Held> last;  // by node
-    std::ifstream file(draft_.background.folder / "messages.jsonl", std::ios::binary);
-    size_t bytes = 0;
-    for (std::string line; std::getline(file, line); bytes += line.size()) {
-      if (bytes >= kMostLogBytes) return;  // the last dumps are then unknown
-      if (line.find("dump_ok") == std::string::npos) continue;
-      const Value record = checkers::parse_json(line).value_or(Value());
-      const Value& message = record["message"];
-      const Nanos time(record["time"].integer());
-      if (time < begin_ || time > end_ || !is_client_name(message["dest"].string()) ||
-          message["body"]["type"].string() != "dump_ok")
-        continue;
-      const std::string& node = message["src"].string();
-      Held held = held_in(message["body"]["value"]);
-      if (held.tags != last[node].tags) add_change(time, node, held);
-      last[node] = std::move(held);
+    for (const Message& each : draft_.background.messages) {
+      if (each.sent < begin_ || each.sent > end_ || !is_client_name(each.to) || each.type != "dump_ok") continue;
+      Held held = held_in(field_of(each, "value"));
+      if (held.tags != last[each.from].tags) add_change(each.sent, each.from, held);
+      last[each.from] = std::move(held);
     }
-    sum_up(last);
+    if (!draft_.background.turns.is_cut) sum_up(last);  // otherwise the last dumps are unknown
   }
 
   void sum_up(const std::map<std::string, Held>& last) {

@@ -1,24 +1,29 @@
-// What the nodes of an external store logged about its faults. Most of a log is routine, so a line counts only if it
-// follows a restart at once, or if the node logged nothing like it before the first fault.
+// The lines that the nodes of an external store logged, classified by how common their kind is. Lines that differ only
+// in numbers and the like are of one kind.
 #pragma once
 
-#include <filesystem>
 #include <string>
 #include <vector>
 
+#include "checkers/operations.h"
 #include "harness/report/fault_bands.h"
+#include "harness/report/log_excerpts.h"
 
 namespace harness {
 
 struct LogLine {
+  enum class Novelty {
+    kNew,      // the node logged nothing like it before the first fault
+    kRare,     // it did, but only until the store first served a client, as when it starts or elects a leader
+    kRoutine,  // it did so while the store served clients
+  };
   checkers::Nanos time{0};
-  std::string node, text;
-  const checkers::Event* restart = nullptr;  // that it follows at once
+  std::string node, text, kind;
+  Novelty novelty = Novelty::kNew;
 };
 
-// A few lines for each node and each beginning or end of a fault. `zero` is the start of the history on the nodes'
-// clock.
-std::vector<LogLine> read_telling_lines(const std::filesystem::path& run, checkers::Nanos zero,
-                                        const std::vector<FaultBand>& bands);
+// The lines from the first fault on, by node and then by time.
+std::vector<LogLine> lines_since_first_fault(const std::vector<LogExcerpt>& logs, const std::vector<FaultBand>& bands,
+                                             const checkers::Operations& operations);
 
 }  // namespace harness

@@ -2,16 +2,55 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <ranges>
 #include <set>
 #include <tuple>
 
 #include "checkers/explain.h"
 #include "harness/report/story/draft.h"
+#include "harness/report/terminal.h"
 
 namespace harness {
 namespace {
 
 using checkers::Operation;
+
+struct Delivery {
+  const Message* message = nullptr;
+  bool repeated = false;  // the receiver already got an equal message for the same request
+};
+
+// The messages of the story's period, in the order of their arrival. Of the clients' requests, only the retries of its
+// operations count. Two equal messages are enough to show a repeat. Of too many, only some of `wanted` are kept.
+std::vector<Delivery> deliveries_for(Draft& draft, const std::vector<const Message*>& wanted) {
+  constexpr size_t kMaxDeliveries = 40;
+  const Messages& log = draft.background.messages;
+  checkers::Nanos begin = checkers::Nanos::max();
+  const checkers::Nanos end = std::max(draft.selection.end, draft.last_time());
+  std::set<const Message*> retries;
+  for (const Operation* operation : draft.selection.chosen) {
+    begin = std::min(begin, operation->start());
+    for (const size_t retry : requests_of(log, *operation) | std::views::drop(1)) retries.insert(&log[retry]);
+  }
+  std::multimap<checkers::Nanos, const Message*> by_arrival;
+  for (const Message& each : log) {
+    const checkers::Nanos time = each.received.value_or(each.sent);
+    if (each.sent >= begin && time <= end && !is_client_name(each.to) && (!each.from_client || retries.contains(&each)))
+      by_arrival.emplace(time, &each);
+  }
+  std::map<std::tuple<std::string, std::string, std::string, std::optional<size_t>, bool>, int> seen;
+  std::vector<Delivery> shown;
+  for (const auto& [time, each] : by_arrival) {
+    const int before = seen[{each->from, each->to, each->type + each->fields, each->request, !each->received}]++;
+    if (before < 2) shown.push_back({each, each->from_client || (before > 0 && each->received)});
+  }
+  if (shown.size() > kMaxDeliveries)
+    std::erase_if(shown, [&](const Delivery& each) { return !std::ranges::binary_search(wanted, each.message); });
+  shown.resize(std::min(shown.size(), kMaxDeliveries));
+  draft.other_messages = std::ssize(by_arrival) - std::ssize(shown);
+  return shown;
+}
 
 std::string name_of_message(const Message& message) {
   return fmt::format("{}'s \"{}\" message", message.from, checkers::excerpt(message.type));
@@ -37,7 +76,7 @@ std::map<std::string, checkers::Nanos> may_know(const Messages& log, const Opera
                                                 const std::vector<const Message*>& carriers, checkers::Nanos time) {
   std::map<std::string, checkers::Nanos> since = {{write.node(), write.start()}};
   for (const Message& each : log) {
-    if (!each.received || *each.received > time) continue;
+    if (!each.received || *each.received > time || is_client_name(each.to)) continue;
     const bool sender_knows =
         each.passed_on ? each.sent >= write.start() : since.contains(each.from) && since[each.from] <= each.sent;
     if (!std::ranges::binary_search(carriers, &each) && !(item_of(write).empty() && sender_knows)) continue;
@@ -86,25 +125,30 @@ MessageReason reason_in_messages(const Draft& draft, const std::vector<Delivery>
 
 void add_message(Draft& draft, const Delivery& delivery, Moment::Weight weight) {
   const Message& message = *delivery.message;
-  const std::string what = text_of(message), peer = message.from_client || message.passed_on ? "" : message.from;
-  const auto add = [&](Moment::Kind kind, std::string text) {
-    draft.add(weight, message.received.value_or(message.sent), kind, message.to, std::move(text)).peer = peer;
-  };
+  constexpr int kLongest = 80;
+  const std::string what = clip(message.fields.empty() ? message.type : message.type + " " + message.fields, kLongest);
+  add_delivery(draft, message, what, weight);
+  Moment& row = draft.story.moments.back();
+  if (message.from_client || message.passed_on) row.peer.clear();
   if (message.passed_on) {
-    add(message.received ? Moment::Kind::kDelivered : Moment::Kind::kUndelivered,
-        fmt::format("a client's request is forwarded to {}{}: {}", message.to,
-                    message.received ? "" : ", but never arrives", what));
-  } else if (!message.received) {
-    add(Moment::Kind::kUndelivered, fmt::format("{} sends {} to {}, and it never arrives", peer, what, message.to));
-  } else if (message.from_client) {
-    add(Moment::Kind::kRepeated, fmt::format("the client retries its request at {}: {}", message.to, what));
-  } else {
-    add(delivery.repeated ? Moment::Kind::kRepeated : Moment::Kind::kDelivered,
-        fmt::format("{} receives {} from {}{}", message.to, what, peer, delivery.repeated ? " again" : ""));
+    row.text = fmt::format("a client's request is forwarded to {}{}: {}", message.to,
+                           message.received ? "" : ", but never arrives", what);
+  } else if (delivery.repeated) {
+    row.kind = Moment::Kind::kRepeated;
+    row.text = message.from_client ? fmt::format("the client retries its request at {}: {}", message.to, what)
+                                   : row.text + " again";
   }
 }
 
 }  // namespace
+
+void add_delivery(Draft& draft, const Message& message, const std::string& what, Moment::Weight weight) {
+  const std::string text = message.received
+                               ? fmt::format("{} receives {} from {}", message.to, what, message.from)
+                               : fmt::format("{} sends {} to {}, and it never arrives", message.from, what, message.to);
+  const auto kind = message.received ? Moment::Kind::kDelivered : Moment::Kind::kUndelivered;
+  draft.add(weight, message.received.value_or(message.sent), kind, message.to, text).peer = message.from;
+}
 
 void add_messages(Draft& draft) {
   const Messages& log = draft.background.messages;
@@ -112,16 +156,14 @@ void add_messages(Draft& draft) {
   std::vector<const Operation*> central = central_writes(draft);
   if (draft.contradiction.read != nullptr) central.push_back(draft.contradiction.read);
   const std::vector<const Message*> about = messages_about(log, central);
-  const Deliveries deliveries =
-      deliveries_for(log, draft.selection.chosen, std::max(draft.selection.end, draft.last_time()), about);
-  draft.other_messages = static_cast<int64_t>(deliveries.left_out);
+  const std::vector<Delivery> shown = deliveries_for(draft, about);
   // Nodes that gossip send a value again and again. The first time on each link tells all.
   std::set<std::tuple<std::string, std::string, std::string, bool, bool>> told;
-  const MessageReason reason = reason_in_messages(draft, deliveries.shown, about);
+  const MessageReason reason = reason_in_messages(draft, shown, about);
   draft.reason = reason.text;
-  if (reason.message != nullptr && std::ranges::count(deliveries.shown, reason.message, &Delivery::message) == 0)
+  if (reason.message != nullptr && std::ranges::count(shown, reason.message, &Delivery::message) == 0)
     add_message(draft, {reason.message}, Moment::Weight::kEssential);
-  for (const Delivery& each : deliveries.shown) {
+  for (const Delivery& each : shown) {
     const Message& message = *each.message;
     const bool carries =
         std::ranges::binary_search(about, &message) &&

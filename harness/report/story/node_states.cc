@@ -3,40 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <fstream>
-#include <map>
 
 #include "checkers/explain.h"
 #include "checkers/formats/syntax/json.h"
-#include "harness/report/log_growth.h"
+#include "harness/report/log_excerpts.h"
 
 namespace harness {
 namespace {
-
-// Reads the states in one log, piece by piece.
-class StateReader {
- public:
-  explicit StateReader(const std::filesystem::path& log) {
-    std::error_code ignored;
-    if (std::filesystem::symlink_status(log, ignored).type() == std::filesystem::file_type::regular) file_.open(log);
-  }
-
-  // Appends the new states in the lines that begin before `growth.size`.
-  void read(const LogGrowth& growth, std::vector<NodeState>& states) {
-    const uintmax_t end = std::min<uintmax_t>(growth.size, kMaxLogBytesForStates);
-    for (std::string line; offset_ < end && std::getline(file_, line); offset_ += line.size() + 1) {
-      const checkers::Value state = state_in_line(line);
-      if (!state.is_map() || state == last_) continue;
-      states.push_back({std::max(growth.time, checkers::Nanos(0)), growth.name, state, static_cast<int64_t>(offset_)});
-      last_ = state;
-    }
-  }
-
- private:
-  std::ifstream file_;
-  uintmax_t offset_ = 0;
-  checkers::Value last_;
-};
 
 constexpr size_t kLongestField = 40;
 
@@ -68,11 +41,16 @@ checkers::Value state_in_line(std::string_view line) {
 std::vector<NodeState> read_node_states(const std::filesystem::path& run, const std::vector<std::string>& nodes,
                                         checkers::Nanos zero) {
   std::vector<NodeState> states;
-  std::map<std::string, StateReader> readers;
-  for (const LogGrowth& growth : read_log_growth(run, zero)) {
-    if (std::ranges::count(nodes, growth.name) == 0 || growth.name.find('/') != std::string::npos) continue;
-    readers.try_emplace(growth.name, run / "nodes" / (growth.name + ".log")).first->second.read(growth, states);
+  for (const LogExcerpt& log : read_log_excerpts(run, zero, 2 * kMaxLogBytesForStates * (nodes.size() + 1))) {
+    if (!std::ranges::contains(nodes, log.name)) continue;
+    for (const auto& [offset, text, time] : log.lines) {
+      if (!time || offset >= kMaxLogBytesForStates) break;
+      const checkers::Value state = state_in_line(text);
+      if (state.is_map() && (states.empty() || states.back().node != log.name || states.back().fields != state))
+        states.push_back({std::max(*time, checkers::Nanos(0)), log.name, state, static_cast<int64_t>(offset)});
+    }
   }
+  std::ranges::stable_sort(states, {}, &NodeState::time);
   return states;
 }
 

@@ -9,7 +9,6 @@
 
 #include "checkers/common/effects.h"
 #include "checkers/explain.h"
-#include "harness/report/story/origin.h"
 #include "harness/report/story/trace.h"
 #include "nemesis/connections.h"
 

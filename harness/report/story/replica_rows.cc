@@ -32,7 +32,7 @@ void add_counts(Draft& draft, const std::vector<const Operation*>& increments) {
     const std::string often = by.size() == 2 ? "twice" : fmt::format("{} times", by.size());
     by.erase(std::unique(by.begin(), by.end()), by.end());
     const std::string it = whose(Trace(*write));
-    draft.story.conclusions.push_back(fmt::format("The nodes' logs show that {} (event {}) was counted {}: by {}.", it,
+    draft.story.conclusions.push_back(fmt::format("The change logs show that {} (event {}) was counted {}: by {}.", it,
                                                   write->invoked, often, all_of(by)));
     draft.clues.explained = true;
     // The checker could only guess.
@@ -46,32 +46,24 @@ void add_counts(Draft& draft, const std::vector<const Operation*>& increments) {
   }
 }
 
-// Explains a removed item that a replica got back. Returns "" if the logs show no such thing.
-std::string why_back(const Trail& addition, const Trail& removal) {
-  if (addition.revival == nullptr) return "";
-  const Change& change = *addition.revival;
-  const auto copy = removal.copies.find({change.node, ""});
-  if (copy == removal.copies.end() || !copy->second.reaped) return "";
-  const std::string source = source_of(change);
-  const auto is_at_source = [&source](const auto& each) { return each.first.first == source; };
-  return fmt::format("{} dropped the tombstone, and at {} it got the item back{}{}", change.node,
-                     checkers::seconds(change.time), route_of(change),
-                     source.empty() || std::ranges::any_of(removal.copies, is_at_source)
-                         ? ""
-                         : fmt::format("; {} had never stored the removal", source));
-}
-
-// The same for a deleted value, whose tombstone has no trail of its own. Also adds the rows of the dropped tombstones.
-std::string why_undeleted(Draft& draft, const Trail& value, const Operation& deletion) {
-  std::set<std::string> reaped;
-  for (const Change& change : value.life.changes) {
-    if (change.time < deletion.start() || change.time > draft.selection.end || !change.home.empty()) continue;
-    if (change.cause.kind == node::Cause::Kind::kReap && reaped.insert(change.node).second) {
+// Explains an item or a value that a replica got back after `removal`, or returns "". The tombstone of a deletion has
+// no trail of its own, so this adds its rows.
+std::string why_back(Draft& draft, const Trail& data, const Operation& removal) {
+  const bool is_deletion = removal.is(checkers::Op::kDelete);
+  const Trace tombstone(removal, draft.selection.cited);
+  std::set<std::string> informed, reaped;
+  for (const Change& change : data.life.changes) {
+    if (change.time < removal.start() || change.time > draft.selection.end) continue;
+    if (!is_deletion && tombstone.in(change.record, change.versions)) informed.insert(change.node);
+    if (!change.home.empty()) continue;
+    if (change.cause.kind == node::Cause::Kind::kReap && reaped.insert(change.node).second && is_deletion) {
       draft.add(Moment::Weight::kCause, change.time, Moment::Kind::kDropped, change.node,
                 change.node + " forgets the deletion: it drops the tombstone");
-    } else if (reaped.contains(change.node) && value.trace.in(change.record, change.versions)) {
-      return fmt::format("{} dropped the tombstone, and at {} it got the value back{}", change.node,
-                         checkers::seconds(change.time), route_of(change));
+    } else if (reaped.contains(change.node) && data.trace.in(change.record, change.versions)) {
+      const std::string source = is_deletion || informed.contains(source_of(change)) ? "" : source_of(change);
+      return fmt::format("{} dropped the tombstone, and at {} it got the {} back{}{}", change.node,
+                         checkers::seconds(change.time), is_deletion ? "value" : "item", route_of(change),
+                         source.empty() ? "" : fmt::format("; {} had never stored the removal", source));
     }
   }
   return "";
@@ -123,7 +115,7 @@ void add_replica_changes(Draft& draft) {
     if (life == nullptr) continue;
     const Trail& trail = trails.emplace_back(follow(draft, *write, *life, static_cast<int>(trails.size())));
     if (draft.contradiction.kind == Contradiction::Kind::kUndeleted) {
-      if (write == central) draft.reason = why_undeleted(draft, trail, *draft.contradiction.earlier);
+      if (write == central) draft.reason = why_back(draft, trail, *draft.contradiction.earlier);
     } else if (write == central) {
       // A value that a client may have deleted is rightly gone, which does not explain why an older one is back.
       const auto deletes_it = [write](const Operation* each) {
@@ -137,7 +129,7 @@ void add_replica_changes(Draft& draft) {
     } else if (trail.copies.empty() && write->argument().is_int()) {
       if (!write->failed()) uncounted.push_back(write);
     } else if (draft.contradiction.kind == Contradiction::Kind::kBack) {
-      if (std::string why = why_back(trail, trails.front()); !why.empty()) draft.reason = std::move(why);
+      if (std::string why = why_back(draft, trail, *central); !why.empty()) draft.reason = std::move(why);
     } else if (central == nullptr || draft.contradiction.kind != Contradiction::Kind::kWentBack) {
       tell_fate(draft, trail);
     }

@@ -120,13 +120,13 @@ void choose_increments(Selection& s, const Subject& subject) {
 
 // If the proof is about reads of a register, adds the writes of what they found.
 void add_writers(Selection& s, const Subject& subject) {
-  std::vector<const Operation*> reads = s.chosen;
-  const bool cites_writes = std::erase_if(reads, [](const Operation* each) { return !is_read(*each); }) > 0;
-  if (cites_writes && !subject.is(Anomaly::kNewThenOld)) return;
-  for (const Operation* write : s.writes) {
-    const auto shows = [write](const Operation* each) { return Trace(*write).in(*each); };
-    if (!value_written(*write) || std::none_of(reads.begin(), reads.end(), shows)) continue;
-    if (std::ranges::count(s.chosen, write) == 0) s.chosen.push_back(write);
+  const bool cites_writes = !std::ranges::all_of(s.chosen, [](const Operation* each) { return is_read(*each); });
+  if (cites_writes && s.life != nullptr && !subject.is(Anomaly::kNewThenOld)) return;
+  for (const Operation* read : s.cited) {
+    const bool has_one_value =
+        has_seen_state(*read) && (s.life != nullptr || read->result().list().size() <= 1 || !is_read(*read));
+    const Operation* write = has_one_value ? writer_of(*read, s) : nullptr;
+    if (write != nullptr && std::ranges::count(s.chosen, write) == 0) s.chosen.push_back(write);
   }
 }
 
@@ -145,8 +145,8 @@ void add_failed_increments(Selection& s, const Operation& wrong) {
   }
 }
 
-// Explains the values that reads of a register or counter returned. If the nodes left no change logs, the story also
-// gets the writes that these explanations name.
+// Explains the sums that reads of a counter returned. If the nodes left no change logs, the story also gets the
+// increments behind them.
 void add_origins(Selection& s, const checkers::KeyOperations& of_key, const Background& background) {
   const checkers::Promises& promises = background.promises;
   const bool reads_are_fresh = promises.quorum_reads.status == checkers::Promise::Status::kPromised;
@@ -154,11 +154,10 @@ void add_origins(Selection& s, const checkers::KeyOperations& of_key, const Back
                                        promises.kill_loses_disk);
   const SumRules rules{promises.identified, &lost_disks};
   const std::vector<const Operation*> witnesses = s.chosen;
-  std::set<std::string> explained;  // the values that were explained already; many reads may return the same one
   for (const Operation* operation : witnesses) {
     const std::optional<Origin> origin = origin_of(*operation, of_key, rules);
     if (!origin) continue;
-    if (!origin->conclusion.empty()) s.wrong.emplace(operation, *origin);
+    if (!origin->sum.empty()) s.wrong.emplace(operation, *origin);
     const bool is_first_sum = !origin->sum.empty() && s.wrong.size() == 1;
     if (is_first_sum) {
       s.turn = turning_point_before(*operation, s.reads, is_right_sum(s.all, rules),
@@ -175,10 +174,6 @@ void add_origins(Selection& s, const checkers::KeyOperations& of_key, const Back
       s.slip = slip->text;
     }
     if (is_first_sum) add_failed_increments(s, *s.turn.wrong);
-    // The sentence and the proof already give the sum of a counter.
-    if (!origin->conclusion.empty() && origin->sum.empty() &&
-        explained.insert(checkers::to_json(operation->result())).second)
-      s.conclusions.push_back(origin->conclusion);
   }
   std::sort(s.chosen.begin(), s.chosen.end(), [](const auto* a, const auto* b) { return a->invoked < b->invoked; });
 }
@@ -243,8 +238,8 @@ Selection select_operations(const Background& background, const Subject& subject
     if (of_key.key != subject.key && !(transactions && !subject.events.empty())) continue;
     s.of_transactions = s.of_transactions || transactions;
     choose_cited(s, subject, of_key);
-    // A loss that is allowed has no proof that cites a read.
-    if (s.final_read != nullptr && subject.allowed) s.chosen.push_back(s.final_read);
+    // Of a loss that is allowed, only the write may be known.
+    if (s.final_read != nullptr && subject.allowed && subject.events.size() == 1) s.chosen.push_back(s.final_read);
     s.cited = s.chosen;
     if (!s.writes.empty()) s.life = life_of(background.history, lives, *s.writes.front());
     if (!subject.events.empty()) add_origins(s, of_key, background);
@@ -253,10 +248,17 @@ Selection select_operations(const Background& background, const Subject& subject
   s.end = end_of_story(s, subject, background.history);
   if (s.life == nullptr) add_failed_releases(s);
   if (subject.is(Family::kDivergence)) choose_rivals(s, subject);
-  if (s.life == nullptr || !subject.found) return s;
-  choose_increments(s, subject);
-  add_writers(s, subject);
+  if (s.life != nullptr && subject.found) choose_increments(s, subject);
+  if (subject.found) add_writers(s, subject);
   return s;
+}
+
+const Operation* writer_of(const Operation& read, const Selection& selection) {
+  const auto last = std::ranges::find_last_if(selection.writes, [&read](const Operation* each) {
+    return value_written(*each) && each != &read && !each->failed() && each->invoked < read.returned &&
+           Trace(*each).in(read);
+  });
+  return last.empty() ? nullptr : last.front();
 }
 
 const KeyLife* life_of(const checkers::History& history, const Lives* lives, const Operation& write) {

@@ -18,7 +18,7 @@ struct Selection {
   std::vector<const Operation*> all, writes, reads;  // of the key: all operations, all writes, all answered reads
   std::vector<const Operation*> cited;               // the operations of the proof
   std::vector<const Operation*> chosen;              // those, and the operations that explain them
-  std::map<const Operation*, Origin> wrong;          // those of `cited` whose value is wrong for a simple reason
+  std::map<const Operation*, Origin> wrong;          // those of `cited` that returned a wrong sum
   std::vector<Rival> sides;                          // the writes in which the nodes differ at the end
   std::set<const Operation*> rivals;                 // what replaced one of `chosen`: writes, and reads that repaired
   std::vector<std::string> conclusions;              // what the clients' operations alone show
@@ -32,6 +32,9 @@ struct Selection {
 };
 
 Selection select_operations(const Background& background, const Subject& subject, const Lives* lives);
+
+// The last write to a register that may have made a value that `read` returned, or null.
+const checkers::Operation* writer_of(const checkers::Operation& read, const Selection& selection);
 
 // Returns how each node's state for this write's key changed over time. Returns null if the store has no change logs.
 const KeyLife* life_of(const checkers::History& history, const Lives* lives, const checkers::Operation& write);

@@ -76,9 +76,7 @@ class Sentence {
   }
 
   // `label` and these faults, or "" if there are none.
-  std::string faults(const std::string& label, const std::vector<int64_t>& events) const {
-    std::vector<const checkers::Event*> all = draft_.background.operations.faults();
-    std::erase_if(all, [&events](const checkers::Event* each) { return std::ranges::count(events, each->index) == 0; });
+  std::string faults(const std::string& label, const std::vector<const checkers::Event*>& all) const {
     if (all.size() > kMaxNamedFaults) return fmt::format("{}: {}.", label, counted_by_kind(all));
     std::vector<std::string> clauses;
     for (const checkers::Event* each : all)
@@ -86,11 +84,16 @@ class Sentence {
     return clauses.empty() ? "" : fmt::format("{}: {}.", label, checkers::join(clauses, ", and "));
   }
 
+  std::string faults(const std::string& label, const std::vector<int64_t>& events) const {
+    std::vector<const checkers::Event*> all = draft_.background.operations.faults();
+    std::erase_if(all, [&events](const checkers::Event* each) { return std::ranges::count(events, each->index) == 0; });
+    return faults(label, all);
+  }
+
   std::string tour() const {
-    std::vector<int64_t> events;
-    for (const checkers::Event* each : *draft_.faults_before_tour) events.push_back(each->index);
     return "This showed only in the tour, which cuts off one node after another. " +
-           (events.empty() ? "No fault had been injected before it." : faults("Before it", events));
+           (draft_.earlier_faults.empty() ? "No fault had been injected before it."
+                                          : faults("Before it", draft_.earlier_faults));
   }
 
   // The reads between which the key went wrong, or "" if the first sentence says all that is known.
@@ -152,13 +155,12 @@ class Sentence {
   std::string misses(const Operation& read, const Operation& write) const {
     if (!value_written(write))
       return a_read(read) + (Trace(write).names_an_action() ? " did not reflect it" : " did not return it");
-    const auto other = std::ranges::find_if(
-        draft_.selection.writes, [&](const Operation* each) { return is_read(read) && Trace(*each).in(read); });
-    if (other == draft_.selection.writes.end() || read.values_read().size() != 1) return observed(read);
+    const Operation* other = is_read(read) ? writer_of(read, draft_.selection) : nullptr;
+    if (other == nullptr || read.values_read().size() != 1) return observed(read);
     if (draft_.subject.is(Anomaly::kLostWrite) && draft_.background.promises.contexts &&
-        (*other)->returned > write.invoked)
+        other->returned > write.invoked)
       return fmt::format("{} did not return it as a sibling of {}", a_read(read), semantics_of(read).shown(read, {}));
-    return observed(read) + ((*other)->returned < write.invoked ? ", an older value" : "");
+    return observed(read) + (other->returned < write.invoked ? ", an older value" : "");
   }
 
   // Without logs, only reads show what the nodes hold.
@@ -249,11 +251,30 @@ class Sentence {
   const std::string key_;
 };
 
+// The story of a period has no operations to put into words of its own.
+void add_lead_from_proof(Draft& draft, const std::string& needed) {
+  const checkers::Witness& witness = *draft.subject.found;
+  Story& story = draft.story;
+  const bool is_whole = draft.subject.is(Anomaly::kFailedAssertion);  // its conclusion has only a name
+  story.sentence = is_whole ? witness.explanation : witness.proof.conclusion.str();
+  std::ranges::replace(story.sentence, '\n', ' ');
+  for (const checkers::Text& step : witness.proof.steps) {
+    if (!is_whole && witness.proof.definitions.empty()) story.circumstances.push_back(step.str());
+  }
+  story.circumstances.insert(story.circumstances.end(), {needed, draft.subject.node_failure});
+  std::erase(story.circumstances, "");
+}
+
 }  // namespace
 
 void add_lead(Draft& draft) {
   const Sentence sentence(draft);
   Story& story = draft.story;
+  const std::string needed =
+      sentence.faults(story.needed_faults.size() > 1 ? "The run passes without any one of these faults"
+                                                     : "The run passes without this fault",
+                      story.needed_faults);
+  if (draft.subject.is_of_a_period()) return add_lead_from_proof(draft, needed);
   story.sentence = capital(sentence.what_happened()) + (draft.reason.empty() ? "" : ", because " + draft.reason) + ".";
   story.has_reason = !draft.reason.empty();
   const char* label = !draft.earlier_faults.empty() ? "The only fault before that, which may be unrelated"
@@ -263,18 +284,14 @@ void add_lead(Draft& draft) {
   const std::vector<FaultBand>& bands = draft.background.bands;
   const bool none =
       !draft.history.test.promises.empty() && (bands.empty() || bands.front().from->time > draft.shown_at());
-  story.circumstances = {
-      sentence.untold_evidence(), sentence.turning_point(),
-      sentence.faults(story.needed_faults.size() > 1 ? "The run passes without any one of these faults"
-                                                     : "The run passes without this fault",
-                      story.needed_faults),
-      draft.faults_before_tour ? sentence.tour()
-      : none                   ? "No fault had been injected."
-      : draft.earlier_faults.size() > 1
-          ? fmt::format("No fault was active then, but {} had come before ({}).", draft.earlier_faults.size(),
-                        kinds_of_faults(draft.earlier_faults))
-          : sentence.faults(label, story.faults),
-      draft.subject.node_failure};
+  story.circumstances = {sentence.untold_evidence(), sentence.turning_point(), needed,
+                         draft.is_of_tour ? sentence.tour()
+                         : none           ? "No fault had been injected."
+                         : draft.earlier_faults.size() > 1
+                             ? fmt::format("No fault was active then, but {} had come before ({}).",
+                                           draft.earlier_faults.size(), kinds_of_faults(draft.earlier_faults))
+                             : sentence.faults(label, story.faults),
+                         draft.subject.node_failure};
   std::erase(story.circumstances, "");
 }
 

@@ -43,7 +43,7 @@ std::vector<StateChange> changes_until(const Turns& turns, checkers::Nanos end) 
   std::map<std::string, size_t> last;  // by node
   for (const Turn& turn : turns.all) {
     if (turn.state == nullptr || turn.time > end) continue;
-    const Arrow cause = turn.received ? turns.arrows[*turn.received] : Arrow();
+    const Message cause = turn.received ? turns.messages[*turn.received] : Message();
     StateChange* previous = last.contains(turn.node) ? &changes[last[turn.node]] : nullptr;
     if (previous != nullptr && previous->is_restart && cause.from == "disk" && cause.type != "write_ok") {
       previous->turn = &turn;

@@ -8,6 +8,7 @@
 #include "checkers/formats/syntax/json.h"
 #include "harness/report/story/draft.h"
 #include "harness/report/story/phrases.h"
+#include "harness/report/terminal.h"
 
 namespace harness {
 
@@ -31,22 +32,22 @@ struct PageStep {
 
 double as_seconds(Nanos time) { return std::chrono::duration<double>(time).count(); }
 
-std::vector<size_t> arrows_in(const Turn& turn) {
-  std::vector<size_t> arrows = turn.sent;
-  if (turn.received) arrows.push_back(*turn.received);
-  return arrows;
+std::vector<size_t> messages_in(const Turn& turn) {
+  std::vector<size_t> messages = turn.sent;
+  if (turn.received) messages.push_back(*turn.received);
+  return messages;
 }
 
 // Whether the message is a row of the story, or may belong to one of its operations.
-bool is_in_story(const Draft& draft, const Arrow& arrow) {
-  if (is_client_name(arrow.from) || is_client_name(arrow.to)) {
+bool is_in_story(const Draft& draft, const Message& message) {
+  if (is_client_name(message.from) || is_client_name(message.to)) {
     return std::ranges::any_of(draft.selection.cited, [&](const checkers::Operation* each) {
-      return each->start() <= arrow.sent && arrow.sent <= each->end() &&
-             (each->node() == arrow.from || each->node() == arrow.to);
+      return each->start() <= message.sent && message.sent <= each->end() &&
+             (each->node() == message.from || each->node() == message.to);
     });
   }
   return std::ranges::any_of(draft.story.moments, [&](const Moment& row) {
-    return row.time == arrow.received.value_or(arrow.sent) && row.node == arrow.to && row.peer == arrow.from;
+    return row.time == message.received.value_or(message.sent) && row.node == message.to && row.peer == message.from;
   });
 }
 
@@ -67,11 +68,11 @@ std::vector<PageStep> steps_until(const Draft& draft, Nanos end) {
     steps.push_back({fault->time, nullptr, text_of_fault(*fault, draft.background.nodes.size()),
                      place_of(std::ranges::find(rows, fault->index, &Moment::event))});
   }
-  const auto is_told = [&](size_t arrow) { return is_in_story(draft, turns.arrows[arrow]); };
+  const auto is_told = [&](size_t message) { return is_in_story(draft, turns.messages[message]); };
   for (const Turn& turn : turns.all) {
     if (turn.time > end) break;
     steps.push_back({turn.time, &turn, "", place_of(std::ranges::find(rows, &turn, &Moment::turn)),
-                     turn.routine && std::ranges::none_of(arrows_in(turn), is_told)});
+                     turn.routine && std::ranges::none_of(messages_in(turn), is_told)});
   }
   for (size_t i = 0; i < rows.size(); ++i) {
     const bool is_assertion = rows[i].kind == Moment::Kind::kFault && rows[i].event < 0;
@@ -93,14 +94,15 @@ void keep_nearest(const Draft& draft, std::vector<PageStep>& steps) {
     order.emplace_back(step.routine, step.row ? Nanos::min() : distance, &step);
   }
   std::ranges::sort(order);
-  const std::vector<Arrow>& arrows = draft.background.turns.arrows;
+  const std::vector<Message>& messages = draft.background.turns.messages;
   size_t room = kMaxStepperBytes;
   for (const auto& [routine, distance, step] : order) {
     size_t bytes = kOverhead + step->text.size();
     if (const Turn* turn = step->turn) {
       if (turn->state != nullptr) bytes += checkers::to_json(turn->state->fields).size();
-      for (const size_t each : arrows_in(*turn))
-        bytes += kOverhead + arrows[each].body.size() + (arrows[each].request ? kOverhead : 0);
+      for (const size_t each : messages_in(*turn))
+        bytes += kOverhead + std::min<size_t>(messages[each].fields.size(), kMaxShownFields) +
+                 (messages[each].answers ? kOverhead : 0);
     }
     if (bytes > kMaxStepperBytes / 4) continue;  // one huge step must not displace all others
     if (bytes > room) return;
@@ -151,21 +153,22 @@ class StepWriter {
     return value;
   }
 
-  // The place of an arrow among the messages, to which its first use adds it.
+  // The place of a message among the messages, to which its first use adds it.
   int64_t number_of(size_t index) {
     const auto [known, is_new] = numbers_.try_emplace(index, std::ssize(messages_));
     if (!is_new) return known->second;
-    const Arrow& arrow = turns_.arrows[index];
-    messages_.push_back(Map{{"from", arrow.from},
-                            {"to", arrow.to},
-                            {"type", arrow.type},
-                            {"body", arrow.body},
-                            {"received", arrow.received ? Value(as_seconds(*arrow.received)) : Value()},
-                            {"lost", arrow.lost}});
-    if (arrow.request) {
-      const Arrow& request = turns_.arrows[*arrow.request];
+    const Message& message = turns_.messages[index];
+    messages_.push_back(Map{{"from", message.from},
+                            {"to", message.to},
+                            {"type", message.type},
+                            {"body", clip(message.fields, kMaxShownFields)},
+                            {"received", message.received ? Value(as_seconds(*message.received)) : Value()},
+                            {"lost", message.lost}});
+    if (message.answers) {
+      const Message& request = turns_.messages[*message.answers];
       Value value = Map{{"type", request.type}, {"sent", as_seconds(request.sent)}};
-      if (const auto shown = numbers_.find(*arrow.request); shown != numbers_.end()) value.set("place", shown->second);
+      if (const auto shown = numbers_.find(*message.answers); shown != numbers_.end())
+        value.set("place", shown->second);
       messages_.back().set("request", std::move(value));
     }
     return known->second;

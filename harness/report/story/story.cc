@@ -7,10 +7,10 @@
 #include <set>
 
 #include "checkers/cluster/assertions.h"
-#include "checkers/common/looks.h"
+#include "checkers/durability/tour.h"
 #include "checkers/explain.h"
 #include "harness/base/printable.h"
-#include "harness/report/story/draft.h"
+#include "harness/report/story/causes.h"
 #include "harness/report/story/other_reads.h"
 #include "harness/report/story/trace.h"
 
@@ -41,16 +41,17 @@ std::string quorums_of(const Operation& operation) {
 
 // If the nodes left no logs, the history's order counts, because its times may be missing or run backwards.
 void sort_rows(Draft& draft) {
-  const bool by_event = draft.selection.life == nullptr && draft.background.messages.empty() &&
+  const bool is_period = draft.subject.is_of_a_period();
+  const bool by_event = !is_period && draft.selection.life == nullptr && draft.background.messages.empty() &&
                         draft.story.states.empty() && draft.background.log_lines.empty();
-  std::ranges::stable_sort(draft.story.moments, [by_event](const Moment& a, const Moment& b) {
-    return by_event ? a.event < b.event : a.time < b.time;
+  std::ranges::stable_sort(draft.story.moments, {}, [=](const Moment& row) {
+    return std::pair(by_event ? row.event : row.time.count(), is_period && row.kind == Moment::Kind::kFound);
   });
 }
 
 // Where no operation shows the violation, the checker's finding is the last row.
 void add_finding(Draft& draft) {
-  if (!draft.is_violation() || draft.contradiction.read != nullptr) return;
+  if (!draft.is_violation() || draft.subject.is_of_a_period() || draft.contradiction.read != nullptr) return;
   draft.add(Moment::Weight::kEssential, std::max(draft.selection.end, draft.last_time()), Moment::Kind::kFound, "",
             "the checker reports: " + draft.story.anomaly);
 }
@@ -60,11 +61,9 @@ void add_winner(Draft& draft) {
   const Operation *read = draft.contradiction.read, *write = draft.contradiction.write;
   if (draft.contradiction.kind != Contradiction::Kind::kMissing || read == nullptr || !value_written(*write)) return;
   Selection& selection = draft.selection;
-  const auto winner =
-      std::ranges::find_if(selection.writes, [read](const Operation* each) { return Trace(*each).in(*read); });
-  // Without logs, the origin of the value is part of the story already.
+  const Operation* winner = writer_of(*read, selection);
   const bool has_rival = std::ranges::any_of(selection.rivals, [](const Operation* each) { return !is_read(*each); });
-  if (selection.life != nullptr && !has_rival && winner != selection.writes.end()) selection.rivals.insert(*winner);
+  if (!has_rival && winner != nullptr) selection.rivals.insert(winner);
 }
 
 void add_other_reads(Draft& draft) {
@@ -76,17 +75,6 @@ void add_other_reads(Draft& draft) {
   if (read != nullptr && (kind == Contradiction::Kind::kMissing || kind == Contradiction::Kind::kBack))
     text = who_shows(*write, selection.reads);
   if (!text.empty()) draft.story.conclusions.push_back(std::move(text));
-}
-
-// The failure of a shrunk run needs all its operations, also those on other keys. Only such a run has needed faults.
-void add_rest_of_shrunk_run(Draft& draft) {
-  const Background& background = draft.background;
-  if (!draft.is_violation() || background.needed_faults.empty() || !background.promises.store.has_target_file()) return;
-  for (const Operation& each : background.operations.all()) {
-    if (checkers::is_of_main_phase(*each.invocation) && each.start() <= draft.shown_at() &&
-        !std::ranges::contains(draft.story.moments, each.invoked, &Moment::operation))
-      add_operation(draft, each);
-  }
 }
 
 void tidy(Story& story) {
@@ -106,61 +94,8 @@ void add_failed_assertions(Draft& draft) {
   }
 }
 
-// The record behind a violation of the checker `assertions`, or null.
-const checkers::Event* record_of_assertion(const Draft& draft) {
-  if (!draft.subject.is(Anomaly::kFailedAssertion)) return nullptr;
-  const checkers::Witness& witness = *draft.subject.found;
-  for (const checkers::Event* record : draft.background.operations.faults()) {
-    if (checkers::failed_assertion_in(*record).empty()) continue;
-    const auto assertion = checkers::Assertion::in(record->value);
-    if (assertion.signature() == witness.signature &&
-        (witness.replicas.empty() || witness.replicas.front() == assertion.process))
-      return record;
-  }
-  return nullptr;
-}
-
-// No operation proves such a violation. Its story is that of the item that it names, or else one of faults and states.
-// It ends when the assertion fails.
-void tell_assertion(Draft& draft, const checkers::Event& record) {
-  Story& story = draft.story;
-  story.among_clients = false;
-  story.nodes = draft.background.nodes;
-  draft.selection = {};
-  draft.selection.end = record.time;
-  draft.add(Moment::Weight::kEssential, record.time, Moment::Kind::kFound,
-            checkers::Assertion::in(record.value).process, checkers::failed_assertion_in(record));
-  if (const checkers::Value& since = record.value["since"]; since.is_int()) {
-    add_period(draft, Nanos(since.integer()));
-  } else if (!add_item(draft, record.value["key"].string(), record.value["item"].string())) {
-    add_faults(draft);
-    add_states(draft);
-  }
-  std::ranges::stable_sort(story.moments, {},
-                           [](const Moment& row) { return std::pair(row.time, row.kind == Moment::Kind::kFound); });
-  story.sentence = draft.subject.found->explanation;
-  std::ranges::replace(story.sentence, '\n', ' ');
-}
-
-// A rule is about the system at the end, so any fault from its first operation on may have a part.
-void tell_broken_rule(Draft& draft) {
-  const std::vector<const Operation*> cited = draft.selection.cited;
-  draft.selection = {};
-  draft.contradiction = {};
-  draft.selection.end = draft.background.operations.last_record(checkers::kRuleRecord)->time;
-  draft.story.sentence = draft.subject.found->proof.conclusion.str();
-  Nanos since = draft.selection.end;
-  for (const Operation* operation : cited) {
-    add_operation(draft, *operation);
-    since = std::min(since, operation->start());
-  }
-  draft.add(Moment::Weight::kEssential, draft.selection.end, Moment::Kind::kFound, "",
-            "the rules report: " + draft.story.sentence);
-  add_faults_since(draft, since, Moment::Weight::kCause);
-  std::ranges::stable_sort(draft.story.moments, {}, &Moment::time);
-}
-
-void tell_operations(Draft& draft) {
+// The rows of a violation that an answer to a client shows, or of a whole key.
+void add_operations_and_their_context(Draft& draft) {
   const Selection& selection = draft.selection;
   for (const Operation* operation : selection.chosen) add_operation(draft, *operation);
   add_replica_changes(draft);
@@ -169,40 +104,61 @@ void tell_operations(Draft& draft) {
   for (const Operation* rival : selection.rivals) {
     if (std::ranges::count(selection.chosen, rival) == 0) add_operation(draft, *rival);
   }
-  add_rest_of_shrunk_run(draft);
   if (!draft.story.among_clients) add_messages(draft);
   add_faults(draft);
   if (!draft.story.among_clients) add_states(draft);
   add_failed_assertions(draft);
-  sort_rows(draft);
-  add_cycle(draft);
-  add_finding(draft);
-  if (draft.is_violation()) add_lead(draft);
+}
+
+checkers::CheckOptions options_behind(const checkers::Judgement& judgement) {
+  checkers::CheckOptions how;
+  for (const checkers::Result& result : judgement.results) how.only.push_back(result.checker);
+  return how;
+}
+
+// A tour cuts a node off from its peers and from clients at once, and the partition stands for both.
+std::vector<FaultBand> bands_of_stories(const checkers::History& history) {
+  std::vector<FaultBand> bands = fault_bands(history);
+  const Nanos tour = checkers::start_of_tour(history).value_or(Nanos::max());
+  std::erase_if(bands,
+                [tour](const FaultBand& each) { return each.from->f == "cut-clients" && each.from->time >= tour; });
+  return bands;
+}
+
+bool is_short_finding(const Background& background) {
+  constexpr ptrdiff_t kMaxOperations = 50, kMaxFaults = 20;
+  const auto is_scheduled = [](const Operation& each) { return checkers::is_of_main_phase(*each.invocation); };
+  const Nanos end = checkers::start_of_tour(background.history).value_or(Nanos::max());
+  return !background.run.checker.empty() && std::ssize(faults_before(background, end)) <= kMaxFaults &&
+         std::ranges::count_if(background.operations.all(), is_scheduled) <= kMaxOperations;
 }
 
 }  // namespace
 
-Background::Background(const checkers::History& all, const std::filesystem::path& run, Nanos zero,
-                       const checkers::CheckOptions& how)
+Background::Background(const checkers::History& all, const checkers::Judgement& judgement, StoredRun its_run)
     : history(all),
-      folder(run),
-      operations(all, how),
+      run(std::move(its_run)),
+      operations(all, options_behind(judgement)),
       quiet_round(all, {}, checkers::Operations::Part::kQuiet),
       nodes(nodes_of(all)),
-      bands(fault_bands(all)),
-      messages(read_messages(run)),
-      states(read_node_states(run, nodes, zero)),
-      turns(read_turns(run, nodes, states)),
+      bands(bands_of_stories(all)),
+      states(read_node_states(run.folder, nodes, run.zero)),
+      turns(read_turns(run.folder, nodes, states)),
       promises(all.test),
-      log_lines(promises.store.has_target_file() ? read_telling_lines(run, zero, bands) : std::vector<LogLine>()) {}
+      log_lines(promises.store.has_target_file()
+                    ? lines_since_first_fault(read_log_excerpts(run.folder, run.zero), bands, operations)
+                    : std::vector<LogLine>()) {}
 
 Draft::Draft(const Background& its_background, const Subject& its_subject, const Lives* its_lives)
     : background(its_background),
       history(background.history),
       subject(its_subject),
       lives(its_lives),
-      selection(select_operations(background, subject, lives)),
-      contradiction(contradiction_of(subject, selection)) {
+      shows_schedule(is_violation() && is_short_finding(background)) {
+  if (!subject.is_of_a_period()) {
+    selection = select_operations(background, subject, lives);
+    contradiction = contradiction_of(subject, selection);
+  }
   story.title = title_of(subject, selection);
   if (subject.found)
     story.anomaly = subject.found->title() + (subject.allowed ? ", which the settings of this run allow" : "");
@@ -237,13 +193,13 @@ Nanos Draft::shown_at() const {
 
 Story tell(const Background& background, const Subject& subject, const Lives* lives) {
   Draft draft(background, subject, lives);
-  if (const checkers::Event* record = record_of_assertion(draft)) {
-    tell_assertion(draft, *record);
-  } else if (subject.is(Anomaly::kBrokenRule) && background.operations.last_record(checkers::kRuleRecord) != nullptr) {
-    tell_broken_rule(draft);
-  } else {
-    tell_operations(draft);
-  }
+  subject.is_of_a_period() ? add_period(draft) : add_operations_and_their_context(draft);
+  add_schedule(draft);
+  add_logs(draft);
+  sort_rows(draft);
+  add_cycle(draft);
+  add_finding(draft);
+  if (draft.is_violation()) add_lead(draft);
   fold(draft);
   tidy(draft.story);
   add_steps(draft);

@@ -15,7 +15,6 @@
 #include "checkers/verdict.h"
 #include "harness/report/fault_bands.h"
 #include "harness/report/story/log_lines.h"
-#include "harness/report/story/messages.h"
 #include "harness/report/story/node_states.h"
 #include "harness/report/story/replica_life.h"
 #include "harness/report/story/trace.h"
@@ -30,14 +29,18 @@ struct Subject {
   // The indices of the history events that the story is about. If empty, it is about all writes and the final reads.
   std::vector<int64_t> events = {};
   std::optional<checkers::Witness> found = {};  // by a checker
-  bool allowed = false;                         // `found` is a loss that the run's settings allow, and has no proof
-  std::string node_failure = {};                // a sentence on the first crash or failed assertion of the run
-  bool unfolded = false;                        // allows kMaxUnfoldedRows for a violation too
+  std::string checker = {};
+  size_t witness = 0;             // the index of `found` among the checker's witnesses
+  bool allowed = false;           // `found` is a loss that the run's settings allow, and not among those witnesses
+  std::string node_failure = {};  // a sentence on the first crash or failed assertion of the run
+  bool unfolded = false;          // allows kMaxUnfoldedRows for a violation too
 
   bool is(Anomaly anomaly) const { return found && found->kind() == anomaly; }
   bool is(Family family) const { return found && found->family() == family; }
   bool misses_a_write() const { return is(Family::kLoss) || is(Family::kStaleness) || is(Anomaly::kStaleReplica); }
   bool of_replicas() const { return found && !found->replicas.empty(); }  // no single read shows it
+  // No answer to a client shows it, as with a crash, a failed assertion or a broken rule.
+  bool is_of_a_period() const { return found && (events.empty() || is(Anomaly::kBrokenRule)); }
   std::vector<checkers::Dependency> cycle() const { return found ? found->cycle : std::vector<checkers::Dependency>(); }
 };
 
@@ -81,7 +84,8 @@ struct Moment {
   std::map<std::string, bool> holders = {};     // the nodes that now have the first write; false: only as a hint
   int64_t operation = -1;                       // for a request or an answer: the index of the operation's invocation
   Weight weight = Weight::kCarrier;
-  const Turn* turn = nullptr;  // for a change of state; valid as long as the Background
+  const Turn* turn = nullptr;    // for a change of state; valid as long as the Background
+  bool is_never_folded = false;  // it does not count towards the limit of rows
 };
 std::string_view to_string(Moment::Kind kind);
 
@@ -119,23 +123,28 @@ struct Story {
 inline constexpr size_t kMaxRows = 25, kMaxUnfoldedRows = 200;
 inline constexpr size_t kMaxStates = 500;
 
+// What is known about a run besides its history and its verdict.
+struct StoredRun {
+  std::filesystem::path folder;             // it may hold a log of messages and the nodes' logs
+  checkers::Nanos zero{0};                  // the start of the history, on the nodes' clock
+  std::string checker = {};                 // only if the run is the finding of a search: the checker that reports it
+  std::vector<int64_t> needed_faults = {};  // the events of those without which the run was seen to pass
+};
+
 // A history plus precomputed data about it, shared by all timelines (stories) that are built from that history.
 struct Background {
-  // `run`: the run's folder, which may hold a log of messages and the nodes' logs. `zero`: the start of the history, on
-  // the nodes' clock. `how` matters only for an imported history, whose kind of data it may decide.
-  Background(const checkers::History& history, const std::filesystem::path& run, checkers::Nanos zero,
-             const checkers::CheckOptions& how = {});
+  // The checkers of `judgement` may decide the kind of data of an imported history.
+  Background(const checkers::History& history, const checkers::Judgement& judgement, StoredRun run);
   const checkers::History& history;
-  const std::filesystem::path folder;  // `run`
+  const StoredRun run;
   const checkers::Operations operations, quiet_round;
   const std::vector<std::string> nodes;
   const std::vector<FaultBand> bands;
-  const Messages messages;
   const std::vector<NodeState> states;
   const Turns turns;
+  const Messages& messages = turns.messages;
   const checkers::Promises promises;
   const std::vector<LogLine> log_lines;  // only of a store with a target file
-  std::vector<int64_t> needed_faults;    // the events of those without which the run was seen to pass
 };
 
 // Returns the storage keys that hold the data of `key`. There are several if each cart item is stored under its own

@@ -2,7 +2,6 @@
 // "story".
 #pragma once
 
-#include <expected>
 #include <filesystem>
 #include <string>
 #include <vector>
@@ -12,36 +11,25 @@
 
 namespace harness {
 
-// Returns the violations that the checkers found, in the order of findings_of(). If there are none, returns the cases
-// of data loss that the run's settings allow. `results` is the content of results.json. If `checker` is given, only its
-// results count.
-std::vector<Subject> subjects_of(const Background& background, const checkers::Value& results,
-                                 const std::string& checker);
-
-// For a run that is invalid although it has no subject, as after a crash: a story of the first violation without rows.
-std::optional<Story> story_without_operations(const Background& background, const checkers::Value& results);
-Story story_without_operations(const Background& background, const checkers::Judgement& judgement,
-                               const checkers::Witness& witness);
+// The violations that the checkers found, in the order of findings_of(). Without any, the losses that the run's
+// settings allow come first. The report and `harness story` both begin with the first of these.
+std::vector<Subject> subjects_of(const checkers::Judgement& judgement, const StoredRun& run);
 
 struct WitnessStory {
-  std::string checker;
-  size_t witness = 0;  // which of the checker's reported violations the story explains, as an index
+  Subject subject;
   Story story;
 };
-// Returns a story (a step-by-step explanation) for each reported violation that refers to events of the history, and
-// for failed assertions if the run has states or messages. `run` is the run's folder. `zero` is the start of the
-// history, on the nodes' clock.
+// A story for each of subjects_of(), but only for the first of the allowed losses.
 std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const checkers::Judgement& judgement,
-                                         const std::filesystem::path& run, checkers::Nanos zero,
-                                         const std::vector<int64_t>& needed_faults = {});
-// The sentence and the circumstances of the verdict's first violation, a line each; "" if that has no story.
-std::string leading_sentence(const checkers::Judgement& judgement, const std::vector<WitnessStory>& stories);
+                                         const StoredRun& run);
+// The sentence and the circumstances of the first story, a line each; "" if they would only repeat its proof.
+std::string leading_sentence(const std::vector<WitnessStory>& stories);
 // Appends each story's conclusions to the checker's explanation of the same violation.
 void add_conclusions(checkers::Judgement& judgement, const std::vector<WitnessStory>& stories);
 
 // The content of results.json in a run's folder; null if there is none.
 checkers::Value recorded_results(const std::filesystem::path& run);
 
-checkers::Nanos clock_zero(const checkers::Value& results);
+StoredRun stored_run(const std::filesystem::path& run);  // as its results.json describes it
 
 }  // namespace harness

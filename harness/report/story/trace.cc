@@ -6,7 +6,6 @@
 #include <cctype>
 
 #include "checkers/explain.h"
-#include "harness/report/story/origin.h"
 
 namespace harness {
 

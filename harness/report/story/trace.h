@@ -43,6 +43,11 @@ class Trace {
   checkers::Value value_;          // registers: the value that was written
 };
 
+// Whether the operation has returned the state of its key, or has confirmed it, as a compare-and-set does.
+inline bool has_seen_state(const checkers::Operation& operation) {
+  return operation.ok() && (is_read(operation) || value_required(operation));
+}
+
 // A name for the write that includes its process, because other processes may have written the same value.
 std::string whose(const Trace& trace);
 

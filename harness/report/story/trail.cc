@@ -21,7 +21,7 @@ void conclude(Draft& draft, const std::string& text) {
 std::string the_write(const Trail& trail) { return trail.trace.removal() ? "the removal" : "the write"; }
 
 std::string logs_show(const Trail& trail) {
-  return fmt::format("the nodes' logs show that process {}'s {}{}", trail.trace.write().invocation->process,
+  return fmt::format("the change logs show that process {}'s {}{}", trail.trace.write().invocation->process,
                      trail.trace.names_an_action() ? "" : "write of ", trail.trace.name());
 }
 

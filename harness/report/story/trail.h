@@ -31,7 +31,6 @@ struct Trail {
   checkers::Nanos last_loss{0};                   // when a copy last went away
   const checkers::Operation* replacer = nullptr;  // the first write that took its place
   const Change* winner = nullptr;                 // the change that made the cart that won by last-write-wins
-  const Change* revival = nullptr;                // the first change that brought it back to a replica
   const Change* stray = nullptr;                  // the first handoff of it to a node that is never a replica
 };
 

@@ -7,39 +7,28 @@
 #include <string>
 #include <vector>
 
+#include "harness/report/story/messages.h"
 #include "harness/report/story/node_states.h"
 
 namespace harness {
-
-// A message as a page shows it.
-struct Arrow {
-  std::string from, to, type;
-  std::string body;  // as Message::fields, cut after kMaxArrowBody characters
-  size_t hash = 0;   // of the uncut body
-  checkers::Nanos sent{0};
-  std::optional<checkers::Nanos> received = {};
-  std::optional<size_t> request = {};  // for a reply: the index in Turns::arrows of the message that it answers
-  bool lost = false;                   // it never arrived, although the log of messages goes on
-};
-inline constexpr int kMaxArrowBody = 500;
-Arrow arrow_of(const checkers::Value& envelope, checkers::Nanos sent);
 
 struct Turn {
   checkers::Nanos time{0};
   std::string node;
   std::string cause = {};               // "vote from n2", "a timer of 500 ms"; empty if it is unknown
-  std::optional<size_t> received = {};  // an index of Turns::arrows, like those in `sent`
+  std::optional<size_t> received = {};  // an index of Turns::messages, like those in `sent`
   std::vector<size_t> sent = {};
   const NodeState* state = nullptr;  // its new state; each further report of the node gets a turn of its own
   bool routine = false;              // it changes no state, and its messages repeat earlier ones, as heartbeats do
 };
 
 struct Turns {
-  std::vector<Arrow> arrows;  // without those to and from the service `clock`
-  std::vector<Turn> all;      // in the order of time
+  Messages messages;
+  std::vector<Turn> all;  // in the order of time
+  bool is_cut = false;    // the log of messages was too long to be read whole
 };
 
-// The result points into `states`.
+// Skips lines that it does not understand. The result points into `states`.
 Turns read_turns(const std::filesystem::path& run, const std::vector<std::string>& nodes,
                  const std::vector<NodeState>& states);
 

@@ -21,18 +21,13 @@ namespace harness {
 
 namespace {
 
-// The story of the failure's first violation; `folder` has the files of the run.
-Story story_of_failure(const FailureClass& failure, const Played& played, const std::vector<WitnessStory>& stories,
-                       const std::filesystem::path& folder) {
-  const checkers::Judgement& judgement = played.judgement;
-  const auto result = std::ranges::find(judgement.results, failure.checker, &checkers::Result::checker);
-  for (const WitnessStory& each : stories) {
-    if (each.checker != failure.checker) continue;
-    const checkers::Witness& witness = result->witnesses[each.witness];
-    if (witness.anomaly == failure.anomaly && witness.signature == failure.signature) return each.story;
+// The report and the story of a finding begin with the first witness of its checker.
+void put_witness_first(const FailureClass& failure, checkers::Judgement& judgement) {
+  for (checkers::Result& result : judgement.results) {
+    std::ranges::stable_partition(result.witnesses, [&](const checkers::Witness& each) {
+      return FailureClass{result.checker, each.anomaly, each.signature} == failure.as_checked();
+    });
   }
-  return story_without_operations(Background(played.history, folder, played.clock_zero), judgement,
-                                  first_witness(failure, judgement));
 }
 
 std::expected<void, std::string> write_story(const std::filesystem::path& path, const Story& story) {
@@ -110,7 +105,8 @@ std::expected<Played, std::string> play_and_keep(const RunSettings& settings, co
     facts.notes.push_back(protection_note(played->protected_paths, played->saved_files));
   const std::vector<int64_t> needed =
       is_shrunk ? needed_faults(settings, system, played->history) : std::vector<int64_t>();
-  facts.stories = tell_witnesses(played->history, judgement, directory, played->clock_zero, needed);
+  put_witness_first(failure, judgement);
+  facts.stories = tell_witnesses(played->history, judgement, {directory, played->clock_zero, failure.checker, needed});
   facts.logs = read_log_lines(directory, played->clock_zero);
   auto kept = write_file(directory / "report.html", html_report(played->history, judgement, facts));
   add_conclusions(judgement, facts.stories);
@@ -118,6 +114,7 @@ std::expected<Played, std::string> play_and_keep(const RunSettings& settings, co
   checkers::Value run =
       checkers::Map{{"command", again}, {"clock_zero_ns", static_cast<int64_t>(played->clock_zero.count())}};
   run.set("finding", to_text(failure));
+  run.set("checker", failure.checker);
   const checkers::Witness witness = first_witness(failure, judgement);
   if (!witness.signature.empty()) run.set("signature", witness.signature);
   run.set("needed_faults", checkers::List(needed.begin(), needed.end()));
@@ -126,7 +123,7 @@ std::expected<Played, std::string> play_and_keep(const RunSettings& settings, co
   if (kept) kept = write_file(directory / "results.json", pretty_json(results));
   if (kept) kept = write_exports(directory, settings, played->history, played->faults);
   if (kept) kept = write_file(directory / "explanation.txt", witness.explanation + "\n");
-  if (kept) kept = write_story(directory / "story.txt", story_of_failure(failure, *played, facts.stories, directory));
+  if (kept && !facts.stories.empty()) kept = write_story(directory / "story.txt", facts.stories.front().story);
   const auto replay = [&](servers::Inspector& inspector) { (void)play(settings, system, {.inspector = &inspector}); };
   if (kept)
     kept =

@@ -114,7 +114,7 @@ def test_a_crash_that_only_arms_the_harmful_one_does_not_name_the_bug(store):
 def test_the_story_of_a_crash_lists_only_earlier_faults(store):
     store("needs-version", script='[ -e $3/version ] && exit 3; exec ./server "$@"')
     store.replay(f"{ADD}; @0.5s kill n1; @0.6s restart n1; @1.5s cut-power n1; @1.6s restart n1", INVALID)
-    listed = Path(store.folder, store.recheck("lines.txt", INVALID)["folder"], "story.txt").read_text().partition("each kind:")[2]
+    listed = Path(store.folder, store.recheck("lines.txt", INVALID)["folder"], "story.txt").read_text().partition("story of")[2]
     assert "killed" in listed and "power" not in listed
 
 
