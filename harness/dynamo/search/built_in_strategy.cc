@@ -22,6 +22,8 @@ namespace {
 
 using workloads::Random;
 
+constexpr Millis kMaxLatency{40}, kMaxSync{300};  // as in draw_latencies()
+
 std::string any_workload(const System& system, Random& random) {
   std::vector<std::string> names;
   for (const auto& info : workloads::all_workloads()) {
@@ -159,6 +161,12 @@ class BuiltInStrategy : public SearchStrategy {
   std::expected<RunSettings, std::string> sample(const SwarmFrame& frame, TypedFlags typed) const override {
     auto s = fixed_by(frame, typed);
     if (!s) return s;
+    if (s->world.longest_latency > kMaxLatency || s->world.longest_sync > kMaxSync) {
+      return std::unexpected(fmt::format(
+          "a search of the built-in store takes a --sim-latency of at most {} ms, and a --sim-sync of at most {} ms: "
+          "in a slower world, correct nodes would miss the deadlines that it checks",
+          kMaxLatency.count(), kMaxSync.count()));
+    }
     provide_storage(*s, frame);
     s->cluster.replicas = std::min(s->cluster.replicas, s->nodes);  // each seed chooses its own N, R and W
     s->cluster.read_quorum = s->cluster.write_quorum = majority(s->cluster.replicas);

@@ -242,6 +242,7 @@ class SeedSearch {
     const std::optional<FailureClass> crash = strategy_.failure_of(worker);
     const bool differs = !job.earlier_crash.empty() && job.earlier_crash != how;
     if (!job.playing || !crash || differs) return lose_worker(how, job.seed);
+    if (job.unnamed) return start_job(job.seed + static_cast<uint64_t>(settings_.jobs));  // it has counted as failed
     if (job.earlier_crash.empty() && std::ranges::count(state_.found, *crash, &FoundClass::failure) == 0)
       return start_job(job.seed, how);
     count_seed(job.seed, true);

@@ -148,7 +148,7 @@ SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uin
     }
   }
   std::map<FailureClass, std::string> crashes;
-  for (size_t i = 0; i < report.failures.size(); ++i) crashes[report.failures[i]] = report.crashes[i];
+  for (size_t i = 0; i < report.crashes.size(); ++i) crashes[report.failures[i]] = report.crashes[i];
   const auto set_failures = [&](std::vector<FailureClass> failures) {
     report.failures = std::move(failures);
     report.crashes.clear();

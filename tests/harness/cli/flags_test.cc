@@ -287,6 +287,7 @@ TEST(Flags, ASearchTakesEveryFlagOfRunThatChoosesSettingsFaultsOrLoad) {
   EXPECT_THAT(missing, testing::UnorderedElementsAre("upgrade-from", "sim-drawn", "sim-formed", "experiment", "sloppy",
                                                      "strict", "lin", "no-load", "live", "fail-fast", "scenario"));
   EXPECT_THAT(outcome_of(kFuzz, kBroadcast + " --no-hints").error(), HasSubstr("--no-hints has no effect"));
+  EXPECT_THAT(outcome_of(kFuzz, "--sim-latency 50ms-200ms").error(), HasSubstr("at most 40 ms"));
 }
 
 TEST(Flags, ASearchInjectsNemesesBesideAll) {

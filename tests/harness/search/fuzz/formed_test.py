@@ -30,7 +30,8 @@ def timeline(store):
 
 
 def test_a_slow_first_start_is_made_once_and_a_finding_replays_alone(store):
-    text = search(store("never-syncs", script=SLOW_START), "--nemesis power-loss --first-only --runs 40 --shrink-time 0s", INVALID)
+    store("never-syncs", script=SLOW_START)
+    text = search(store, "--nemesis power-loss --first-only --runs 40 --shrink-time 0s", INVALID)
     assert FORMED in " ".join(text.split())
     [schedule] = store.folder.glob("store/latest-fuzz/*/schedule.txt")
     assert " sim-formed " in schedule.read_text()

@@ -20,7 +20,7 @@ grep -o 'harness fuzz .*' <<<"$output" | bash >/dev/null
 expect 0 "7 seeds in 4 searches" harness fuzz merge . c store/latest --runs 7
 
 # Merging overlapping seed ranges must give the same failure classes and counts as a single search over all the seeds.
-classes() { grep '✗' <<<"$output"; }
+classes() { grep '^  ✗' <<<"$output" | sed 's/ (needs [^)]*)//'; } # only a shrunk finding says what it needs
 expect 1 "✗" harness fuzz "${buggy[@]}" --runs 12 --shrink-time 0s --store whole
 whole=$(classes)
 harness fuzz "${buggy[@]}" --seed 5 --runs 8 --shrink-time 0s --store parts >/dev/null || true
