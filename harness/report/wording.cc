@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <string_view>
 
 #include "checkers/explain.h"
@@ -54,6 +55,18 @@ std::string allowed_losses(const checkers::Judgement& judgement, const checkers:
   const bool by_merge = promises.store.merge != checkers::StoreModel::Merge::kObservedRemove;
   return fmt::format("{}, which {}", checkers::join(losses, " and "),
                      by_merge ? "--merge " + promises.merge + " allows" : "the settings of this run allow");
+}
+
+void replace_example(checkers::Judgement& judgement, const std::string& anomaly, std::string sentence) {
+  sentence.front() = static_cast<char>(std::tolower(static_cast<unsigned char>(sentence.front())));
+  if (sentence.ends_with('.')) sentence.pop_back();
+  for (checkers::Result& result : judgement.results) {
+    for (auto& [count, assumed, witness] : result.exemptions) {
+      if (witness.anomaly != anomaly) continue;
+      witness.explanation = sentence;
+      witness.proof = {checkers::Text("{}", sentence), {}, {}, {}};
+    }
+  }
 }
 
 }  // namespace harness

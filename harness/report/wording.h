@@ -20,4 +20,8 @@ bool has_allowed_loss(const checkers::Result& result);
 // allows". Returns "" if there was no such loss.
 std::string allowed_losses(const checkers::Judgement& judgement, const checkers::TestInfo& test);
 
+// Makes this sentence the example of the allowed anomalies of one kind. A checker can only guess which write was to
+// blame, and the story of a run with change logs knows it.
+void replace_example(checkers::Judgement& judgement, const std::string& anomaly, std::string sentence);
+
 }  // namespace harness

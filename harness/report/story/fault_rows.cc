@@ -139,7 +139,8 @@ void add_faults_since(Draft& draft, checkers::Nanos since, Moment::Weight weight
   }
 }
 
-// Shrinking has removed what the failure does not need, so the rest belongs to its story, also on other keys.
+// Shrinking has removed what the failure does not need, so the rest belongs to its story, also on other keys. So does
+// what a tour wrote to its key.
 void add_schedule(Draft& draft) {
   const checkers::Nanos end = draft.end_of_rows();
   std::set<int64_t> events;
@@ -152,7 +153,9 @@ void add_schedule(Draft& draft) {
       draft.story.needed_faults.push_back(band.from->index);
   }
   for (const Operation& each : draft.background.operations.all()) {
-    if (!draft.shows_schedule || !checkers::is_of_main_phase(*each.invocation) || each.start() > end) continue;
+    const bool belongs =
+        checkers::is_of_main_phase(*each.invocation) || (each.key() == draft.subject.key && !each.final());
+    if (!draft.shows_schedule || !belongs || each.start() > end) continue;
     if (!std::ranges::contains(draft.story.moments, each.invoked, &Moment::operation)) add_operation(draft, each);
     events.insert(each.invoked);
   }

@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <map>
 
-#include <iterator>
-#include <utility>
 #include "checkers/counter/counter_blame.h"
 #include "checkers/input.h"
 #include "harness/report/story/counts.h"

@@ -9,6 +9,7 @@
 #include "harness/base/read_file.h"
 #include "harness/report/findings.h"
 #include "harness/report/terminal.h"
+#include "harness/report/wording.h"
 
 namespace harness {
 
@@ -69,7 +70,7 @@ std::vector<Subject> subjects_of(const checkers::Judgement& judgement, const Sto
   return subjects;
 }
 
-std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const checkers::Judgement& judgement,
+std::vector<WitnessStory> tell_witnesses(const checkers::History& history, checkers::Judgement& judgement,
                                          const StoredRun& run) {
   std::vector<WitnessStory> stories;
   for (Subject& subject : subjects_of(judgement, run)) {
@@ -82,6 +83,8 @@ std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const
   const auto lives = read_lives(run.folder, keys, run.zero);
   for (auto& [subject, story] : stories)
     story = tell(background, subject, lives && !lives->empty() ? &*lives : nullptr);
+  if (const auto& [subject, story] = stories.front(); subject.allowed && story.has_reason)
+    replace_example(judgement, subject.found->anomaly, story.sentence);
   return stories;
 }
 

@@ -19,8 +19,9 @@ struct WitnessStory {
   Subject subject;
   Story story;
 };
-// A story for each of subjects_of(), but only for the first of the allowed losses.
-std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const checkers::Judgement& judgement,
+// A story for each of subjects_of(), but only for the first of the allowed losses. If that story has a reason, it
+// becomes the example of such losses in `judgement`, so that both name the same write.
+std::vector<WitnessStory> tell_witnesses(const checkers::History& history, checkers::Judgement& judgement,
                                          const StoredRun& run);
 // The sentence and the circumstances of the first story, a line each; "" if they would only repeat its proof.
 std::string leading_sentence(const std::vector<WitnessStory>& stories);

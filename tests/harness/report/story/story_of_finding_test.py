@@ -171,3 +171,12 @@ def test_a_report_with_allowed_losses_has_the_story_of_the_first(harness, folder
     harness("run --sim --schedule given.txt")
     story = harness("story --json").json
     assert data_of(harness.latest / "report.html")["story_of_loss"] == story | {"stepper": None} and texts(story, "found")
+
+
+def test_the_example_of_an_allowed_loss_is_that_of_the_story(harness):
+    """From the history alone, the checker would blame an earlier write than the change logs do."""
+    ended = harness("run --sim --json --workload cart --merge last-write-wins --concurrency 2 --nodes 4 --replicas 2 --keys 20 "
+                    "--rate 50 --time-limit 8s --nemesis partition --seed 3")
+    story = harness("story --json").json
+    assert story["has_reason"] and story["sentence"][1:-1] in ended.json["allowed"][0]
+    assert data_of(harness.latest / "report.html")["judgement"]["allowed"] == ended.json["allowed"]
