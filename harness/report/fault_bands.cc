@@ -226,7 +226,8 @@ class Bands {
       const auto ending = ending_.extract({at.f, kind, node});
       const size_t place = done && ending ? ending.mapped() : open != latest_.end() ? open->second : SIZE_MAX;
       if (!done) ending_[{at.f, kind, node}] = place;
-      if (place == SIZE_MAX) continue;
+      // Of two actions that end one band, the first to complete has ended it.
+      if (place == SIZE_MAX || (bands_[place].to != nullptr && bands_[place].to->fields["done"].boolean())) continue;
       bands_[place].to = &at;
       if (kind == "down" && !done) bands_[place].restarted = &at;
       if (done && open != latest_.end() && open->second == place) latest_.erase(open);
