@@ -30,7 +30,7 @@ void note_circumstances(Draft& draft) {
 // Any fault of a short schedule may explain why a node's state changed. Slow clocks are left out, because they
 // only decide whose timer goes off first, which the states show. Returns nothing if there are too many faults.
 std::vector<const Event*> faults_behind_states(const Background& background, checkers::Nanos end) {
-  constexpr size_t kFew = 6;
+  constexpr size_t kFew = 8;  // as many as a scenario of the lab needs to set its scene
   std::vector<const Event*> all = faults_before(background, end);
   std::erase_if(all, [](const Event* each) { return each->f == "drift-clock"; });
   return !background.states.empty() && all.size() <= kFew ? all : std::vector<const Event*>();
