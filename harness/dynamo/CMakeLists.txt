@@ -14,7 +14,10 @@ target_sources(harness_lib PRIVATE
   plugin/isolated_part.cc
   plugin/part_process.cc
   simulation/redis.cc
-  simulation/redis_host.cc)
+  simulation/redis_host.cc
+  story/replica_life.cc
+  story/trail.cc)
+cold_sources(harness_lib story/follower.cc story/heirs.cc story/replica_rows.cc)
 
 target_sources(harness_search PRIVATE explore/explore.cc explore/tiny_world.cc search/anomalies.cc search/combinations.cc)
 cold_sources(harness_search search/built_in_strategy.cc search/focuses.cc)

@@ -8,12 +8,10 @@ target_sources(harness_lib PRIVATE
   story/messages.cc
   story/node_states.cc
   story/origin.cc
-  story/replica_life.cc
   story/selection.cc
   story/steps.cc
   story/subject.cc
   story/trace.cc
-  story/trail.cc
   story/turning_point.cc
   story/turns.cc)
 cold_sources(harness_lib
@@ -30,8 +28,6 @@ cold_sources(harness_lib
   story/divergence.cc
   story/fault_rows.cc
   story/folding.cc
-  story/follower.cc
-  story/heirs.cc
   story/item_rows.cc
   story/log_rows.cc
   story/message_rows.cc
@@ -41,7 +37,6 @@ cold_sources(harness_lib
   story/period_rows.cc
   story/session_rows.cc
   story/phrases.cc
-  story/replica_rows.cc
   story/sentence.cc
   story/state_rows.cc
   story/story.cc

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "checkers/operations.h"
-#include "harness/report/story/replica_life.h"
+#include "harness/dynamo/story/replica_life.h"
 
 namespace harness {
 

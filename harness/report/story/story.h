@@ -13,10 +13,10 @@
 #include "checkers/operations.h"
 #include "checkers/promises.h"
 #include "checkers/verdict.h"
+#include "harness/dynamo/story/replica_life.h"
 #include "harness/report/fault_bands.h"
 #include "harness/report/story/log_lines.h"
 #include "harness/report/story/node_states.h"
-#include "harness/report/story/replica_life.h"
 #include "harness/report/story/trace.h"
 #include "harness/report/story/turns.h"
 

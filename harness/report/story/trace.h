@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "checkers/semantics/semantics.h"
-#include "harness/report/story/replica_life.h"
+#include "harness/dynamo/story/replica_life.h"
 
 namespace harness {
 

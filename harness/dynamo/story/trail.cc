@@ -1,4 +1,4 @@
-#include "harness/report/story/trail.h"
+#include "harness/dynamo/story/trail.h"
 
 #include <fmt/format.h>
 

@@ -6,9 +6,9 @@
 #include <set>
 
 #include "checkers/explain.h"
+#include "harness/dynamo/story/trail.h"
 #include "harness/report/story/counts.h"
 #include "harness/report/story/phrases.h"
-#include "harness/report/story/trail.h"
 
 namespace harness {
 namespace {

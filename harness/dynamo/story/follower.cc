@@ -8,10 +8,10 @@
 
 #include "checkers/common/effects.h"
 #include "checkers/explain.h"
+#include "harness/dynamo/story/heirs.h"
+#include "harness/dynamo/story/trail.h"
 #include "harness/report/story/divergence.h"
-#include "harness/report/story/heirs.h"
 #include "harness/report/story/phrases.h"
-#include "harness/report/story/trail.h"
 
 namespace harness {
 namespace {

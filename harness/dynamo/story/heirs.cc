@@ -1,4 +1,4 @@
-#include "harness/report/story/heirs.h"
+#include "harness/dynamo/story/heirs.h"
 
 namespace harness {
 

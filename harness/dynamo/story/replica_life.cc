@@ -1,4 +1,4 @@
-#include "harness/report/story/replica_life.h"
+#include "harness/dynamo/story/replica_life.h"
 
 #include <fmt/format.h>
 
