@@ -67,9 +67,9 @@ class ServerTestbed : public Testbed {
     for (const servers::Endpoint& each : hosts_.listening(node)) found.push_back({each.port, each.is_loopback()});
     return found;
   }
-  std::expected<void, std::string> run_tar(size_t node, std::vector<std::string> arguments,
+  std::expected<void, std::string> run_tar(size_t node, const std::vector<std::string>& arguments,
                                            const Fd& archive) override {
-    return hosts_.run_tar(node, std::move(arguments), archive);
+    return hosts_.run_tar(node, arguments, archive);
   }
   std::optional<uint64_t> trace_hash() const override { return queue_.hash(); }
   const std::vector<maelstrom::Said>* said() const override { return &said_; }

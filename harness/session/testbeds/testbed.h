@@ -89,7 +89,7 @@ class Testbed {
   // The harness's paths to the nodes' {data}; none unless the nodes are programs on this machine.
   const std::vector<std::filesystem::path>& data_folders() const { return data_folders_; }
   // Runs tar in the {data} of a simulated server, in real time. `archive` is both its input and its output.
-  virtual std::expected<void, std::string> run_tar(size_t /*node*/, std::vector<std::string> /*arguments*/,
+  virtual std::expected<void, std::string> run_tar(size_t /*node*/, const std::vector<std::string>& /*arguments*/,
                                                    const Fd& /*archive*/) {
     return std::unexpected(std::string("these nodes are not simulated servers"));
   }
