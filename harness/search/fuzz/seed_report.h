@@ -41,7 +41,7 @@ struct SeedReport {
   std::string difference = {};                 // how a second run of the seed differed from the first
   std::vector<std::string> crashes = {};       // for each of `failures`: how a user's program ended, or ""
   std::string schedule = {};                   // as it was executed, if it may be the first with one of its failures
-  std::vector<Experiment> needed_faults = {};  // for each of them, if replays have named it
+  std::vector<Experiment> needed_faults = {};  // for each of `failures`, if replays have named it
   uint64_t work = 0, work_of_replays = 0;      // Played::events of the seed, and of those replays
   SearchCoverage coverage = {};
   std::vector<RunMoment> moments = {};                                               // from which other seeds can go on

@@ -50,7 +50,8 @@ class SearchStrategy {
 
   // Chooses settings at random. They may contradict each other; it is then called again.
   virtual RunSettings candidate(const SwarmFrame& frame, uint64_t seed, workloads::Random& random) const = 0;
-  // They are then tried in this order. A new one belongs at the end, where it does not change a seed's other choices.
+  // The changes that are then tried on a valid candidate, in this order. A new one belongs at the end, where it does
+  // not change a seed's other choices.
   virtual std::vector<Variation> variations(const SwarmFrame& /*frame*/) const { return {}; }
 
   // ---- Interpreting a run
