@@ -72,7 +72,7 @@ Nanos Recorder::stamp() {
   const SteadyClock::time_point time = loop_.now();
   assert(time >= stamped_ && "records are made in the order of time, on which the checkers rely");
   stamped_ = time;
-  return time - start_;
+  return has_started_ ? time - start_ : Nanos(0);
 }
 
 void Recorder::push(Item item) {

@@ -47,8 +47,11 @@ class Recorder {
   // Drops all further records, so that a cluster can run for days without its history growing.
   void discard_records() { discards_ = true; }
 
-  // Makes the current moment time zero of the run's history.
-  void start_clock() { start_ = loop_.now(); }
+  // Makes the current moment time zero of the run's history. Earlier records have that time too.
+  void start_clock() {
+    start_ = loop_.now();
+    has_started_ = true;
+  }
   checkers::Nanos now() const { return loop_.now() - start_; }
   SteadyClock::time_point clock_zero() const { return start_; }
 
@@ -97,6 +100,7 @@ class Recorder {
   SteadyClock::time_point start_;
   SteadyClock::time_point stamped_ = start_;  // when the latest record was made
   int64_t next_index_ = 0;
+  bool has_started_ = false;
   bool discards_ = false;
   checkers::History history_;  // owned by the writer thread while that thread is busy
   std::optional<LiveCheck> live_;

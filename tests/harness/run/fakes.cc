@@ -196,7 +196,9 @@ std::unique_ptr<Recorder> make_recorder(const Scratch& scratch, const Loop& loop
   test.nodes = {"n1", "n2"};
   test.replicas = 2;
   test.capabilities = {"dump"};
-  return std::move(*Recorder::create(scratch.path() / "history.jsonl", test, loop));
+  std::unique_ptr<Recorder> recorder = *Recorder::create(scratch.path() / "history.jsonl", test, loop);
+  recorder->start_clock();
+  return recorder;
 }
 
 }  // namespace harness::fake

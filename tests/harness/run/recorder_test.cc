@@ -27,7 +27,6 @@ TEST(Recorder, TheFileReadsBackAsTheHistoryInMemory) {
     using EventLoop::note_delay;
   } loop;
   auto recorder = fake::make_recorder(scratch, loop);
-  recorder->start_clock();
   recorder->phase("main");
   EXPECT_EQ(recorder->add(invocation(0)), 0);
   EXPECT_EQ(recorder->add(invocation(1)), 1);
@@ -53,6 +52,21 @@ TEST(Recorder, TheFileReadsBackAsTheHistoryInMemory) {
   ASSERT_EQ(read->stalls.size(), 2u) << "a small delay is no stall, and two that overlap are one";
   EXPECT_EQ(read->stalls[0].due, milliseconds(1000));
   EXPECT_EQ(read->stalls[0].lateness, milliseconds(300));
+}
+
+TEST(Recorder, WhatHappensBeforeTheClockStartsHasTimeZero) {
+  EventLoop loop;
+  Recorder recorder({}, loop);
+  loop.run_until([] { return false; }, loop.now() + std::chrono::milliseconds(5));
+  recorder.add(nemesis_record("assertion"));
+  recorder.add(checkers::NodeExit{{}, "n1", 0, 9, true, ""});
+  recorder.start_clock();
+  loop.run_until([] { return false; }, loop.now() + std::chrono::milliseconds(1));
+  recorder.add(invocation(0));
+  const checkers::History& history = recorder.settled();
+  EXPECT_EQ(history.events[0].time, checkers::Nanos(0));
+  EXPECT_EQ(history.exits[0].time, checkers::Nanos(0));
+  EXPECT_GT(history.events[1].time, checkers::Nanos(0));
 }
 
 TEST(Recorder, WithoutAFileTheHistoryIsInMemoryAlone) {
