@@ -10,8 +10,10 @@ target_sources(harness_cli PRIVATE
   flags.cc
   fuzz.cc
   fuzz_merge.cc
+  fuzz_plan.cc
   fuzz_recheck.cc
   fuzz_report.cc
+  fuzz_setup.cc
   grammar.cc
   help.cc
   list.cc

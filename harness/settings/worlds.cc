@@ -46,6 +46,8 @@ WorldKind virtual_time_world(TestbedKind testbed, const HostsKind& hosts, Lacks 
 
 constexpr Lacks::value_type kNoDiskRules = {Feature::kDiskRules, "the disks of {} are simulated"};
 constexpr Lacks::value_type kNoTour = {Feature::kTour, "a tour needs a store from a target file, and {} is not one"};
+constexpr Lacks::value_type kNoFormedCluster = {Feature::kFormedCluster,
+                                                "a formed cluster needs a store from a target file, and {} is not one"};
 constexpr Lacks::value_type kNoCrashPoints = {Feature::kCrashPoints,
                                               "a crash at a system call needs --sim and a store from a target file"};
 constexpr Lacks::value_type kNoTriggers = {Feature::kTriggers,
@@ -60,11 +62,10 @@ struct Worlds {
 
 Worlds worlds_of_dynamo() {
   const Lacks real = {kNoMaelstromFlags, kNoCrashPoints, kNoTour, kNoTriggers};
-  const Lacks simulated = {kNoMaelstromFlags,
-                           kNoCrashPoints,
-                           kNoDiskRules,
-                           kNoTour,
-                           {Feature::kTargetCheck, "with --sim, this command needs a target file, and {} is not one"}};
+  const Lacks simulated = {
+      kNoMaelstromFlags, kNoCrashPoints,
+      kNoDiskRules,      kNoFormedCluster,
+      kNoTour,           {Feature::kTargetCheck, "with --sim, this command needs a target file, and {} is not one"}};
   Worlds worlds{real_time_world(TestbedKind::kReal, kRealHosts, real),
                 virtual_time_world(TestbedKind::kBuiltIn, kSimulatedHosts, simulated)};
   // Searches use keys that are seldom or never read on purpose; the dumps still show them.
@@ -89,6 +90,7 @@ Worlds worlds_of_maelstrom_nodes() {
   const Lacks own = {
       kNoDiskRules,
       kNoCrashPoints,
+      kNoFormedCluster,
       kNoTour,
       {Feature::kTargetCheck, "{} is not a target file: test a Maelstrom node with harness run --bin"},
       {Feature::kDashboard, "--dashboard cannot show {} nodes during a run; use harness up --bin"},
@@ -121,8 +123,6 @@ Checked check_feature(Feature feature, const RunSettings& settings, const System
 }
 
 Checked check_world(const RunSettings& s, const System& system) {
-  if (starts_formed(s) && !system.can(Capability::kBlackBox))
-    return std::unexpected(fmt::format("--sim-formed needs a store from a target file, and {} is not one", s.target));
   if (s.sim && !system.can(Capability::kSimulation))
     return std::unexpected(fmt::format("--sim: the target is {}, whose nodes cannot be simulated", s.target));
   const std::pair<Feature, bool> wanted[] = {{Feature::kUpgrade, !s.upgrade_from.empty()},
@@ -131,6 +131,7 @@ Checked check_world(const RunSettings& s, const System& system) {
                                              {Feature::kKeepRunning, s.keep_running},
                                              {Feature::kSendAhead, s.send_ahead > 0 && !s.schedule},
                                              {Feature::kTrace, !s.trace.empty()},
+                                             {Feature::kFormedCluster, starts_formed(s)},
                                              {Feature::kSshHosts, !s.ssh.hosts.empty()}};
   for (const auto& [feature, is_wanted] : wanted) {
     if (!is_wanted) continue;

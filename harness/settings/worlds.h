@@ -29,6 +29,7 @@ enum class Feature {
   kCrashPoints,  // faults that wait for a system call
   kDiskRules,
   kTour,
+  kFormedCluster,
   kMaelstromFlags,
   kTargetCheck,  // `target check` and `matrix`, which have only the name of the store to start it
 };

@@ -22,8 +22,6 @@ namespace {
 
 using workloads::Random;
 
-constexpr Millis kMaxLatency{40}, kMaxSync{300};  // as in draw_latencies()
-
 std::string any_workload(const System& system, Random& random) {
   std::vector<std::string> names;
   for (const auto& info : workloads::all_workloads()) {

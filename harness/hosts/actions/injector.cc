@@ -80,7 +80,7 @@ std::vector<std::string> all_nodes(const RealHosts& hosts) {
 std::string why_not_on_this_machine(nemesis::FaultEvent::Action action) {
   using Id = nemesis::FaultEvent::Action;
   std::string what;
-  if (action == Id::kCutPower || nemesis::info(action).undo == Id::kGoodDisk) what = "disk";
+  if (nemesis::cuts_power(action) || nemesis::info(action).undo == Id::kGoodDisk) what = "disk";
   if (nemesis::info(action).effect == checkers::Effect::kSlow) what = "queue";
   if (action == Id::kPartition || action == Id::kDropAcks || action == Id::kCutClients) what = "cuts";
   if (action == Id::kResetConnections) what = "resets";

@@ -34,7 +34,7 @@ bool FirstStartCrash::see(const std::string& node, const nemesis::CrashPoint& po
 void FirstStartCrash::kill_and_restart() {
   using enum nemesis::FaultEvent::Action;
   has_crashed_ = true;
-  const bool tears = crash_ == kCutPower && std::ranges::any_of(faults_.scheduled(), [this](const auto& each) {
+  const bool tears = nemesis::cuts_power(crash_) && std::ranges::any_of(faults_.scheduled(), [this](const auto& each) {
                        return each.action == kTearDisk && each.at == line_.at &&
                               std::ranges::count(each.nodes, line_.nodes.front()) > 0;
                      });

@@ -89,13 +89,12 @@ std::vector<std::string> nodes_that_recover(const RunSettings& settings) {
 }  // namespace
 
 std::vector<nemesis::FaultEvent::Action> survivable_crashes(const SwarmFrame& frame, const RunSettings& settings) {
+  using enum nemesis::FaultEvent::Action;
   std::vector<nemesis::FaultEvent::Action> crashes;
-  if (!settings.cluster.survives_kill()) return crashes;
-  for (const char* name : {"kill", "power-loss"}) {
-    const nemesis::FaultEvent::Action crash = nemesis::find_nemesis(name)->actions.front();
-    const bool loses_all = nemesis::cuts_power(crash) && settings.cluster.declared.may_lose_all_at_power_cut();
-    if (allows(frame, name) && !loses_all) crashes.push_back(crash);
-  }
+  if (!settings.cluster.survives_kill()) return {};
+  if (allows(frame, "kill")) crashes.push_back(kKill);
+  if (allows(frame, "power-loss") && !settings.cluster.declared.may_lose_all_at_power_cut())
+    crashes.push_back(kCutPower);
   return crashes;
 }
 
@@ -138,9 +137,7 @@ Pace calibrate(RunSettings settings, const System& system) {
   };
   settings.given_faults = faults;
   WorkSoFar work{};
-  std::optional<uint64_t> started;
   const auto measure = [&, begin = calm_start_of(settings).length](checkers::Nanos time, uint64_t events) {
-    started = started.value_or(events);
     for (size_t i = 0; i < work.size(); ++i) {
       if (time <= begin + i * kStretch) work[i] = static_cast<double>(events);
     }
@@ -149,7 +146,7 @@ Pace calibrate(RunSettings settings, const System& system) {
   if (!played) return {};
 
   Pace pace{.wrappers = played->wrappers, .has_threads = played->has_threads};
-  pace.work_of_start = started.value_or(played->events) - played->events_before_nodes;
+  pace.work_of_start = played->events_of_start;
   fit_load(work, *played, settings, settles, pace);
   for (const auto& [site, count] : count_calls(calls, *played)) {
     auto [point, maintenance, stage] = site;

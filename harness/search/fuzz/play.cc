@@ -100,6 +100,7 @@ std::expected<Played, RunError> play(const RunSettings& settings, const System& 
   observe_nodes(session, options);
   played.events_before_nodes = session.testbed().work().events;
   if (auto done = session.start_nodes(); !done) return failed(done.error().message);
+  played.events_of_start = session.testbed().work().events - played.events_before_nodes;
   if (options.only.empty()) watch_background(session, played.background);
   if (auto done = session.run_phases(); !done) return failed(done.error().message);
   if (programs != nullptr && options.at_the_end) options.at_the_end(*programs);

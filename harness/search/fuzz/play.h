@@ -44,6 +44,7 @@ struct Played {
   uint64_t trace_hash = 0;
   uint64_t events = 0;                       // how many steps the nodes took
   uint64_t events_before_nodes = 0;          // those of them that started the clients' programs
+  uint64_t events_of_start = 0;              // those that then started the nodes
   std::chrono::nanoseconds virtual_time{0};  // how long the whole run took in virtual time
   std::chrono::nanoseconds clock_zero{0};    // the start of the history, on the nodes' clock
   double budget_used = 0;                    // the highest fraction of any work limit that the run used (sim/budget.h)

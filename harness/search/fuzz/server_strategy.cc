@@ -143,11 +143,9 @@ std::optional<uint64_t> start_of_valid_run(RunSettings s, const System& system) 
   s.time_limit = 2s;
   s.rate = 40;
   s.convergence_limit = std::min<Millis>(s.convergence_limit, 1s);
-  std::optional<uint64_t> started;
-  const auto note = [&started](checkers::Nanos, uint64_t events) { started = started.value_or(events); };
-  const auto played = play(s, system, {.on_progress = note});
+  const auto played = play(s, system);
   if (!played || played->judgement.verdict != checkers::Verdict::kValid) return std::nullopt;
-  return started.value_or(played->events) - played->events_before_nodes;
+  return played->events_of_start;
 }
 
 // A formed cluster has been shut down once, and a new one has bugs of its own. So it must save much, and be right.

@@ -139,9 +139,11 @@ void shrink_class(FoundClass& found, const CampaignSettings& settings, const Sea
 // If there was no time to run a finding once more, its schedule still replays it.
 void keep_at_least_schedule(FoundClass& found) {
   if (std::error_code ignored; found.folder.empty() || std::filesystem::exists(found.folder, ignored)) return;
-  const auto schedule = nemesis::parse_schedule(found.schedule);
-  if (!Signals::interrupted() || found.schedule.empty() || !schedule || !keep_schedule(*schedule, found.folder))
-    found.folder.clear();
+  const auto keep = [&found] {
+    const auto schedule = nemesis::parse_schedule(found.schedule);
+    return schedule && keep_schedule(*schedule, found.folder);
+  };
+  if (!Signals::interrupted() || found.schedule.empty() || !keep()) found.folder.clear();
 }
 
 }  // namespace

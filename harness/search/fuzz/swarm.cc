@@ -52,7 +52,7 @@ bool obeys(const RunSettings& s, const SwarmFrame& frame) {
   return std::ranges::all_of(nemeses_of(s), std::bind_front(allows, std::cref(frame))) &&
          (frame.workload.empty() || s.workload == frame.workload) &&
          s.cluster.mode() == frame.mode.value_or(s.cluster.mode()) &&
-         s.time_limit == frame.time_limit.value_or(s.time_limit) && s.cluster.dynamo.plugin_file == frame.plugin_file &&
+         s.time_limit == frame.time_limit.value_or(s.time_limit) &&
          (frame.flags.empty() || all_flags(with_flags(s, frame)) == all_flags(s));
 }
 
@@ -79,9 +79,9 @@ bool is_possible(const RunSettings& s, const System& system) {
 void draw_latencies(RunSettings& s, Random& random) {
   const uint64_t world = random.below(6);
   if (world == 0) s.world.shortest_latency = s.world.longest_latency = std::chrono::milliseconds(1);
-  if (world == 1) s.world.longest_latency = std::chrono::milliseconds(40);
+  if (world == 1) s.world.longest_latency = kMaxLatency;
   if (world == 2) s.world.longest_sync = std::chrono::milliseconds(30);
-  if (world == 3 || world == 4) s.world.longest_sync = std::chrono::milliseconds(300);
+  if (world == 3 || world == 4) s.world.longest_sync = kMaxSync;
 }
 
 void draw_load(RunSettings& s, const SwarmFrame& frame, Random& random) {

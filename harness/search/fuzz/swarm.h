@@ -98,6 +98,7 @@ const T& one_of(const std::vector<T>& choices, workloads::Random& random) {
   return choices[random.below(choices.size())];
 }
 
+inline constexpr Millis kMaxLatency{40}, kMaxSync{300};
 void draw_latencies(RunSettings& settings, workloads::Random& random);
 // For nodes that answer at once: some seconds of many operations, and any faults that the frame and the store allow.
 void draw_load(RunSettings& settings, const SwarmFrame& frame, workloads::Random& random);
