@@ -66,10 +66,16 @@ inline constexpr std::string_view kQuietRound = "quiet-round";
 // writes. The phases "heal" and "final-reads" follow it once more.
 inline constexpr std::string_view kTour = "tour";
 
-// True for the invocations that a schedule lists. The harness adds final reads, the tour and the quiet round itself.
+// A field of the writes that aged the store before the run. They come first, and all have the time 0.
+inline constexpr std::string_view kAgeing = "ageing";
+inline bool is_of_ageing(const Event& event) { return event.time == Nanos(0) && event.fields[kAgeing].boolean(); }
+
+// True for the invocations that a schedule lists. The harness adds those of ageing, final reads, the tour and the quiet
+// round itself.
 inline bool is_of_main_phase(const Event& invocation) {
   const Value& fields = invocation.fields;
-  return !fields["final"].boolean() && !fields["quiet"].boolean() && !fields[kTour].boolean();
+  return !fields["final"].boolean() && !fields["quiet"].boolean() && !fields[kTour].boolean() &&
+         !is_of_ageing(invocation);
 }
 
 // The first record of a history: the settings under which the history was recorded.

@@ -58,8 +58,13 @@ std::expected<std::optional<CrashPoint>, std::string> take_crash_point(std::vect
 }
 
 std::string to_words(const CrashPoint& point) {
-  return fmt::format("{} {}{}{}", point.is_after ? "after" : "before", point.nth > 1 ? ordinal(point.nth) + " " : "",
-                     kCallWords[static_cast<int>(point.call)].name, point.file.empty() ? "" : " " + point.file);
+  return fmt::format("{} {}{}", point.is_after ? "after" : "before", point.nth > 1 ? ordinal(point.nth) + " " : "",
+                     call_of(point));
+}
+
+std::string call_of(const CrashPoint& point) {
+  return fmt::format("{}{}{}", kCallWords[static_cast<int>(point.call)].name, point.file.empty() ? "" : " ",
+                     point.file);
 }
 
 std::string CrashSite::name() const {

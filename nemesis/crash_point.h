@@ -44,6 +44,7 @@ struct CrashSite {
 // Takes `before|after [NTH] CALL [FILE]` from the end of the words of a line, if it is there.
 std::expected<std::optional<CrashPoint>, std::string> take_crash_point(std::vector<std::string>& words);
 std::string to_words(const CrashPoint& point);
+std::string call_of(const CrashPoint& point);                            // "rename log.new"
 std::string describe(const CrashPoint& point, const std::string& node);  // "just after n1 synced wal/7.log"
 
 // A pattern that is one word of a schedule, and also matches files that differ in a number or a random part.

@@ -106,7 +106,8 @@ WorkloadInfo g_set() {
             if (load.many_sets) return std::make_unique<GrowingSets>(load);
             return std::make_unique<Broadcast>(load, "g-set");
           },
-          .gossips = true};
+          .gossips = true,
+          .ages = true};
 }
 
 }  // namespace workloads

@@ -271,7 +271,8 @@ WorkloadInfo cart() {
               "not reappear",
           .data = Operation::Kind::kCart,
           .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Cart>(kCart, load); },
-          .removes = true};
+          .removes = true,
+          .ages = true};
 }
 
 WorkloadInfo set() {
@@ -279,7 +280,8 @@ WorkloadInfo set() {
           .what = "sets: add members, remove members, read all members",
           .data = Operation::Kind::kSet,
           .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Cart>(kSet, load); },
-          .removes = true};
+          .removes = true,
+          .ages = true};
 }
 
 namespace kinds {

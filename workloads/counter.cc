@@ -119,7 +119,8 @@ WorkloadInfo counter() {
   return {.name = "counter",
           .what = "counters: add positive and negative amounts, read the sum; a retried increment must count once",
           .data = Operation::Kind::kCounter,
-          .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Counter>(load); }};
+          .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Counter>(load); },
+          .ages = true};
 }
 
 namespace kinds {

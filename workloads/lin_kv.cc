@@ -72,7 +72,8 @@ WorkloadInfo lin_kv() {
             if (!load.cas) return registers;
             return std::make_unique<CasRegisters>(std::move(registers));
           },
-          .order = checkers::Guarantees::Order::kLinearizable};
+          .order = checkers::Guarantees::Order::kLinearizable,
+          .ages = true};
 }
 
 }  // namespace workloads

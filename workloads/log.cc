@@ -52,7 +52,8 @@ WorkloadInfo logs() {
       .data = Operation::Kind::kLog,
       .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Logs>(load); },
       .keys_per_client = 0.5,
-      .least_keys = 2};
+      .least_keys = 2,
+      .ages = true};
 }
 
 namespace kinds {

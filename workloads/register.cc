@@ -120,7 +120,8 @@ WorkloadInfo registers() {
           .data = Operation::Kind::kRegister,
           .make = [](const Load& load) -> std::unique_ptr<Workload> {
             return std::make_unique<Register>(load, load.registers == Registers::kPlain);
-          }};
+          },
+          .ages = true};
 }
 
 // The workload `quorum-kv`, for a store that promises less than lin-kv: only that a read shows every write acknowledged

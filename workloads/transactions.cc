@@ -159,7 +159,8 @@ WorkloadInfo append() {
           .what = "transactions that append to lists and read them, checked for isolation anomalies",
           .data = Operation::Kind::kAppend,
           .make = make_transactions<Operation::Kind::kAppend>,
-          .keys_per_client = 1};
+          .keys_per_client = 1,
+          .ages = true};
 }
 
 WorkloadInfo txn_register() {

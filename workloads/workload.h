@@ -191,6 +191,8 @@ struct WorkloadInfo {
   bool by_name_only = false;
   bool gossips = false;             // Maelstrom measures how long its elements take to reach every node
   bool only_for_maelstrom = false;  // a target file cannot list it
+  // It can age a store: it obeys Shape::keys_before, and its final_read() also reads keys that it has not written.
+  bool ages = false;
 };
 const std::vector<WorkloadInfo>& all_workloads();
 const WorkloadInfo* find_workload(std::string_view name);  // null if there is no such workload

@@ -63,15 +63,22 @@ std::string advice_on_untested_kind(const CheckerInput& input, int64_t ok) {
 
 Result check_stats(const CheckerInput& input) {
   std::map<std::string, OutcomeCounts> by_f;
-  int64_t ok = 0, refused_cas = 0, mismatches = 0;
+  int64_t ok = 0, refused_cas = 0, mismatches = 0, of_ageing = 0;
   std::vector<OutcomeCounts*> by_number;
   const bool all_seen = input.sweep.each("stats", [&](uint32_t position, const Operation& operation) {
-    if (operation.name_number == by_number.size()) {
-      by_number.emplace_back(&by_f[operation.f()])->first = position;
-      // Only the user's own model knows what the answers that it gets mean.
-      by_number.back()->is_cas = key_value_verb(operation.f()) == KeyValueVerb::kCas && !input.options.step_model;
+    if (is_of_ageing(*operation.invocation)) {
+      ++of_ageing;
+      return true;
     }
-    OutcomeCounts& counts = *by_number[operation.name_number];
+    if (operation.name_number >= by_number.size()) by_number.resize(operation.name_number + 1);
+    OutcomeCounts*& known = by_number[operation.name_number];
+    if (known == nullptr) {
+      known = &by_f[operation.f()];
+      known->first = position;
+      // Only the user's own model knows what the answers that it gets mean.
+      known->is_cas = key_value_verb(operation.f()) == KeyValueVerb::kCas && !input.options.step_model;
+    }
+    OutcomeCounts& counts = *known;
     // Count the recorded type, not Operation::outcome, which treats an unanswered read as failed.
     const EventType type = operation.completion != nullptr ? operation.completion->type : EventType::kInfo;
     if (type == EventType::kOk) {
@@ -87,7 +94,7 @@ Result check_stats(const CheckerInput& input) {
     return true;
   });
   Result result = result_of("stats", "reports operation counts and latencies; this does not affect the verdict");
-  const auto all = static_cast<int64_t>(input.sweep.size());
+  const auto all = static_cast<int64_t>(input.sweep.size()) - of_ageing;
   result.verdict = ok > 0 ? Verdict::kReported : Verdict::kUnknown;
   result.evidence = {{"operations", all}, {"ok", ok}};
   result.frequencies[Family::kAvailability] = {all - ok, all};

@@ -23,6 +23,7 @@
 #include "harness/report/advice.h"
 #include "harness/report/terminal.h"
 #include "harness/report/text.h"
+#include "harness/search/fuzz/ageing.h"
 #include "harness/search/fuzz/campaign.h"
 #include "harness/search/fuzz/search_file.h"
 #include "harness/search/fuzz/strategy.h"
@@ -54,6 +55,18 @@ void print_processor_times(Terminal& terminal, const CampaignState& state) {
                                   4, terminal.width()));
 }
 
+std::string in_words(const std::optional<StoreAge>& age) {
+  if (!age) return fmt::format("no seed began with an old store; every fourth does, from seed {} on", kFirstOldSeed);
+  if (age->writes == 0) {
+    return fmt::format("no seed began with an old store: {} writes led to no file call that a young one does not make",
+                       with_commas(age->tried));
+  }
+  std::vector<std::string> calls;
+  for (const nemesis::CrashPoint& call : age->late_calls) calls.push_back(defused(call_of(call)));
+  return fmt::format("old seeds began with a store that had taken {} writes{}{}", with_commas(age->writes),
+                     calls.empty() ? "" : "; only an old one makes these calls: ", checkers::join(calls));
+}
+
 void print_speed(Terminal& terminal, const CampaignState& state, const CampaignSettings& settings) {
   const double seconds = std::chrono::duration<double>(state.search_time).count();
   const double speed = seconds > 0 ? std::chrono::duration<double>(state.virtual_time).count() / seconds : 0;
@@ -66,6 +79,8 @@ void print_speed(Terminal& terminal, const CampaignState& state, const CampaignS
         fmt::format("  {} of them repeated an earlier seed, with a fault at a new crash point or assertion",
                     with_commas(state.continued_seeds)));
   }
+  if (const auto& ageing = settings.frame.pace.ageing)
+    terminal.print_line("  " + wrap(in_words(ageing->age), 4, terminal.width()));
   print_processor_times(terminal, state);
 }
 
@@ -106,8 +121,10 @@ int fuzz_command(const TypedFlags& of_seeds, TypedFlags of_search) {
   const SearchStrategy& strategy = *setup->strategy;
   if (const std::string warning = strategy.warning(); !warning.empty()) terminal.print_line(wrap(warning, 0));
   settings.frame.pace = strategy.pace(settings.frame);
-  if (const auto run = settings_of_seed(settings.frame, strategy, settings.first_seed, settings.from); !run)
-    return complain(kBadArguments, "--from: " + run.error());
+  if (!settings.from.empty()) {
+    if (const auto run = settings_of_seed(settings.frame, strategy, settings.first_seed, settings.from); !run)
+      return complain(kBadArguments, "--from: " + run.error());
+  }
   print_plan(terminal, *setup);
   print_pace(terminal, settings.frame);
   const CampaignState state = run_campaign(settings, strategy, progress_on(terminal));

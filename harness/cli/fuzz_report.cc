@@ -33,6 +33,7 @@ std::string progress_of_search(const CampaignState& state, const FoundClass* shr
   }
   for (const auto& [seed, failure] : state.naming)
     line += fmt::format("  │ seed {} has failed ({}); finding the faults that it needs", seed, to_text(failure));
+  if (state.is_ageing) line += "  │ writing to the store until it takes a snapshot or compacts its files";
   if (shrinking != nullptr) line += fmt::format("  │ shrinking {}", to_text(shrinking->failure));
   return line;
 }
@@ -124,6 +125,7 @@ constexpr struct GoalKind {
     {"command: ", "commands", "--nemesis custom"},
     {"assertion: ", "assertions", "more --runs, or lower limits in the store"},
     {"crash point: ", "crash points", "more --runs with --nemesis kill,power-loss"},
+    {"during a fault: ", "steps of snapshots or compactions during a fault", "more --runs"},
     {"row: ", "parts of episodes", "more --runs"},
     {"pair: ", "pairs of such parts", "more --runs"},
 };

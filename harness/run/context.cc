@@ -38,6 +38,7 @@ std::unique_ptr<Operations> operations_of(const RunContext& run, const nemesis::
                                               .rate = settings.rate,
                                               .seed = settings.cluster.seed,
                                               .time_step = run.plan.time_step,
+                                              .only_writes = settings.ages_store,
                                               .send_ahead = settings.send_ahead,
                                               .settle_time = calm.settle_time,
                                               .idle = std::move(idle),
@@ -45,7 +46,9 @@ std::unique_ptr<Operations> operations_of(const RunContext& run, const nemesis::
 }
 
 Clients::Options client_options(RunContext& run) {
+  constexpr int64_t kFirstAgeingProcess = 1'000'000;  // the ids of operations derive from their processes
   return {.concurrency = run.settings.concurrency,
+          .first_process = run.settings.ages_store ? kFirstAgeingProcess : 0,
           .cluster = run.settings.cluster,
           .roster = &run.roster,
           .client_driven = client_driven(run.settings),
@@ -90,6 +93,7 @@ RunContext::RunContext(Inputs inputs)
       loop(environment.loop),
       recorder(inputs.recorder),
       watcher(std::move(inputs.watcher)),
+      old_keys(std::move(inputs.old_keys)),
       workload(new_workload()),
       roster(environment.hosts.hosts(), serving_nodes(settings)),
       replicas(loop, environment.connector, system, environment.hosts.hosts(), roster, plan.ping_timeout,
@@ -110,6 +114,12 @@ std::unique_ptr<workloads::Workload> RunContext::new_workload() const {
   workloads::Load load = plan.load;
   load.draw = start_draws(settings.workload, system.traits().workload_program);
   return workloads::make_workload(settings.workload, load);
+}
+
+std::vector<std::string> RunContext::written_keys() const {
+  std::vector<std::string> keys = workload->written_keys();
+  keys.append_range(old_keys);
+  return keys;
 }
 
 void RunContext::sleep_until(SteadyClock::time_point time) {

@@ -31,6 +31,7 @@ struct RunContext {
     // The faults. If the settings name a schedule, also the operations; otherwise the workload generates them.
     nemesis::Schedule schedule;
     RunWatcher watcher;
+    std::vector<std::string> old_keys = {};  // what the store holds from its ageing
   };
   explicit RunContext(Inputs inputs);
 
@@ -40,6 +41,7 @@ struct RunContext {
   void await_clients();                   // until no operation is open; they are abandoned if the run ends first
   void await_nodes(Replicas::Need need);  // for as long as a node has to start; sets `silent`
   std::unique_ptr<workloads::Workload> new_workload() const;
+  std::vector<std::string> written_keys() const;  // for the final reads
 
   const RunSettings& settings;
   const System& system;
@@ -48,6 +50,7 @@ struct RunContext {
   Loop& loop;
   Recorder& recorder;
   const RunWatcher watcher;
+  const std::vector<std::string> old_keys;
 
   // The order matters: each of these members uses the ones declared above it.
   const std::unique_ptr<workloads::Workload> workload;

@@ -8,9 +8,11 @@ cold_sources(harness_search
   debug/failure_site.cc
   debug/gdb.cc
   debug/post_mortem.cc
+  fuzz/ageing.cc
   fuzz/calibration.cc
   fuzz/campaign.cc
   fuzz/causes.cc
+  fuzz/compactions.cc
   fuzz/coverage.cc
   fuzz/episodes.cc
   fuzz/evidence.cc

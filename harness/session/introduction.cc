@@ -105,6 +105,9 @@ void print_introduction(Terminal& terminal, const RunSettings& settings, const S
   }
   facts.front() = {"cluster", cluster_text(settings, system)};
   facts.insert(facts.end(), {{"hosts", hosts.describe()}, {"clients", clients_text(settings)}});
+  if (settings.sim && settings.world.old_writes > 0)
+    facts.push_back(
+        {"age", "the store has taken " + checkers::count(settings.world.old_writes, "write") + " before this run"});
   if (!tour_of(settings).empty())
     facts.push_back(
         {"tour", "at the end, the store must accept writes without any one of " + checkers::join(tour_of(settings))});

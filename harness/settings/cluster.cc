@@ -199,7 +199,11 @@ std::vector<RunFlag> cluster_flags() {
                std::vector{rows::choice({"sim-formed", "", kClusterFlags,
                                          "with --sim and a target file: start a cluster and shut it down, and begin "
                                          "the run from its data folders, as many seeds of a search do"},
-                                        &WorldSettings::starts_formed, true)},
+                                        &WorldSettings::starts_formed, true),
+                           rows::number({"sim-aged", "WRITES", kClusterFlags,
+                                         "like --sim-formed, but the cluster first takes this many writes, which the "
+                                         "run must not lose; at most 100,000"},
+                                        &WorldSettings::old_writes)},
                &RunSettings::world);
   std::vector cluster = {
       rows::duration({"request-timeout", "TIME", kClusterFlags,

@@ -83,6 +83,19 @@ Checked check_cart_layout(const RunSettings& s) {
       fmt::format("--cart-layout {} has no effect: the workload is {}", to_string(s.cluster.cart_layout), s.workload));
 }
 
+Checked check_age(const RunSettings& s) {
+  if (s.world.old_writes == 0) return {};
+  if (!workloads::find_workload(s.workload)->ages)
+    return std::unexpected(
+        fmt::format("--sim-aged needs a workload whose keys are independent of each other, such as set or lin-kv, and "
+                    "{} is not one",
+                    s.workload));
+  if (!s.cluster.survives_kill())
+    return std::unexpected(fmt::format(
+        "--sim-aged needs a store that keeps its data when all nodes restart, and {} does not promise that", s.target));
+  return check_range("sim-aged", s.world.old_writes, 0, kMaxOldWrites);
+}
+
 Checked check_padding(const RunSettings& s, const System& system) {
   if (s.cluster.value_padding == 0) return {};
   if (system.traits().folder.empty()) {
@@ -157,7 +170,7 @@ Checked check_load(const RunSettings& s, const System& system) {
   return first_error({check_cart_layout(s), check_time("time-limit", s.time_limit, Millis(100), kMaxTimeLimit),
                       check_range("concurrency", s.concurrency, 1, kMaxConcurrency),
                       check_range("send-ahead", s.send_ahead, 0, 100), check_rate(s.rate), check_no_load(s),
-                      check_padding(s, system), check_shape(s), check_retries(s, system),
+                      check_padding(s, system), check_age(s), check_shape(s), check_retries(s, system),
                       check_coordination(s, system)});
 }
 

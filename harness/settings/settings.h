@@ -21,6 +21,8 @@ namespace harness {
 
 using Millis = std::chrono::milliseconds;
 
+inline constexpr int kMaxOldWrites = 100'000;
+
 // How the simulated world begins, and how long its messages and syncs take while there is no fault.
 struct WorldSettings {
   std::chrono::microseconds shortest_latency{200};
@@ -29,6 +31,7 @@ struct WorldSettings {
   std::chrono::microseconds longest_sync{2'000};
   sim::Share drawn;            // the share of messages and disk syncs with random latency; the others take the minimum
   bool starts_formed = false;  // the nodes begin with the data of a formed cluster (session/formed_cluster.h)
+  int old_writes = 0;          // if not 0, they do so too, and that cluster has taken so many writes
   friend bool operator==(const WorldSettings&, const WorldSettings&) = default;
 };
 
@@ -97,6 +100,7 @@ struct RunSettings {
   std::optional<std::vector<nemesis::FaultEvent>> given_faults;
   bool wants_tour = false;                 // --tour: unless the schedule has a tour, a calibration supplies one
   std::vector<std::string> given_tour;     // as Schedule::tour, for a run without a schedule
+  bool ages_store = false;                 // the run only writes, as processes that no other run has
   bool calibrates_tour = false;            // the run only tries which nodes the store can do without
   std::vector<nemesis::Burst> bursts;      // set only by a search: if there are any, they replace `rate`
   std::vector<nemesis::Outline> episodes;  // of which those faults and bursts consist
@@ -173,7 +177,9 @@ bool compares_replicas(const RunSettings& settings, const System& system);
 
 // Returns the variant of the register workload to use with these cluster settings.
 workloads::Registers registers(const ClusterSettings& cluster);
-inline bool starts_formed(const RunSettings& settings) { return settings.sim && settings.world.starts_formed; }
+inline bool starts_formed(const RunSettings& settings) {
+  return settings.sim && (settings.world.starts_formed || settings.world.old_writes > 0);
+}
 inline bool client_driven(const RunSettings& settings) { return settings.coordination == Coordination::kClient; }
 
 // The part of the settings that the nemesis needs.

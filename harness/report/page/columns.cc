@@ -175,6 +175,7 @@ std::string columns_json(const checkers::History& history, const Axis& axis, con
   errors.number_of("");
   extras.number_of("");
   for (const Operation& operation : operations.all()) {
+    if (checkers::is_of_ageing(*operation.invocation) && !events.contains(operation.invoked)) continue;
     const int64_t its_lane = lanes.of(operation);
     if (drawn >= most && events.count(operation.invoked) == 0) {
       ++left_out;

@@ -94,6 +94,14 @@ void add_failed_assertions(Draft& draft) {
   }
 }
 
+void explain_ageing(Draft& draft) {
+  const auto is_old = [](const Operation* each) { return checkers::is_of_ageing(*each->invocation); };
+  if (std::ranges::any_of(draft.selection.chosen, is_old))
+    draft.story.conclusions.emplace_back(
+        "The writes at 0.000 s took place before this run, when the store was aged (--sim-aged). It then settled, and "
+        "was shut down and started again.");
+}
+
 // The rows of a violation that an answer to a client shows, or of a whole key.
 void add_operations_and_their_context(Draft& draft) {
   const Selection& selection = draft.selection;
@@ -108,6 +116,7 @@ void add_operations_and_their_context(Draft& draft) {
   add_faults(draft);
   if (!draft.story.among_clients) add_states(draft);
   add_failed_assertions(draft);
+  explain_ageing(draft);
 }
 
 checkers::CheckOptions options_behind(const checkers::Judgement& judgement) {

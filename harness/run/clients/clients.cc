@@ -52,7 +52,7 @@ std::optional<size_t> host_named(const std::vector<Host>& hosts, const Traits& s
 struct Clients::Worker {
   Worker(Clients& clients, int number)
       : index(number),
-        process(number),
+        process(clients.options_.first_process + number),
         connections(clients.hosts_.size()),
         timer(
             clients.loop_,

@@ -30,6 +30,7 @@ class Clients {
  public:
   struct Options {
     int concurrency = 10;
+    int64_t first_process = 0;
     ClusterSettings cluster = {};    // its quorums and its mode are recorded with each operation
     const Roster* roster = nullptr;  // the nodes that clients may ask; null: all nodes
     bool client_driven = false;      // send each operation directly to a replica of its key (Routing)

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "workloads/kind_usage.h"
+
 namespace harness {
 
 namespace {
@@ -82,7 +84,10 @@ Operations::Next DrawnOperations::next(int number, int64_t process) {
   Client& client = clients_[place(number)];
   const size_t node = place(number) % options_.nodes;
   std::deque<workloads::Operation>& early = client.early_writes.empty() ? client.early_removals : client.early_writes;
-  if (early.empty()) return {workload_.next(process, client.random), node, false};
+  while (early.empty()) {
+    workloads::Operation drawn = workload_.next(process, client.random);
+    if (!options_.only_writes || workloads::writes(drawn)) return {std::move(drawn), node, false};
+  }
   Next next{workload_.bind(process, std::move(early.front())), node, false};
   early.pop_front();
   return next;

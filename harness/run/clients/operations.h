@@ -48,6 +48,7 @@ class DrawnOperations : public Operations {
     double rate = 200;  // operations per second over all clients; 0: unlimited
     uint64_t seed = 0;
     std::chrono::nanoseconds time_step{1};  // send times are rounded up to multiples of this
+    bool only_writes = false;
     int send_ahead = 0;  // percent of the writes that are followed by a pipelined operation on their key
     // If not 0, each client begins with some writes, and removes them this much later (Workload::early_removal).
     std::chrono::milliseconds settle_time{0};

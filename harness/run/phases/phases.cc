@@ -38,7 +38,7 @@ void Phases::heal() {
 // Replicas settle before anything reads them, because read repair would hide a replica that stays behind.
 void Phases::settle_and_test_recovery() {
   if (!stopped_early()) {
-    Aftermath after{run_, exits_, run_.workload->written_keys()};
+    Aftermath after{run_, exits_, run_.written_keys()};
     for (const SettlingStep step : run_.plan.settling) {
       if (!ended()) take_step(step, after);
     }

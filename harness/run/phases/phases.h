@@ -45,6 +45,7 @@ class Phases {
   bool ended() const { return run_.ended(); }
   // True if the run was stopped at a violation. The phases after the heal then do nothing.
   bool stopped_early() const { return run_.stopped_early; }
+  std::vector<std::string> written_keys() const { return run_.written_keys(); }
   std::string workload_failure() const { return run_.workload->failure(); }
   bool started() const { return startup_.done(); }  // true once the nodes have started and answered
   bool command_failed() const { return startup_.command_failed(); }

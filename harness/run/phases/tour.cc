@@ -127,7 +127,7 @@ class Tour {
     run_.healed = run_.loop.now();
     run_.await_nodes(Replicas::Need::kAnswering);
     run_.recorder.phase("heal");
-    after_.keys = run_.workload->written_keys();
+    after_.keys = run_.written_keys();
     after_.comebacks = {};
     after_.all_keys_read = after_.past_recovery_limit = false;
     for (const SettlingStep step : run_.plan.settling) {

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/base/signals.h"
+#include "harness/search/fuzz/ageing.h"
 #include "harness/search/fuzz/finding.h"
 #include "harness/search/fuzz/memory.h"
 #include "harness/search/fuzz/seed_report.h"
@@ -56,7 +57,8 @@ class SeedSearch {
   CampaignState run() {
     for (const std::string& goal : strategy_.goals(settings_.frame)) state_.coverage[goal] = 0;
     for (int i = 0; i < settings_.jobs; ++i) start_job(next_seed_++);
-    while (children_.any_running() && !must_stop()) {
+    while ((children_.any_running() || !waiting_.empty()) && !must_stop()) {
+      if (!children_.any_running()) age_and_go_on();
       for (const Children::Event& event : children_.poll(kPollInterval)) handle(event);
       const auto before = std::exchange(state_.search_time, Clock::now() - began_);
       naming_time_ +=
@@ -133,8 +135,20 @@ class SeedSearch {
   // as that. A known name is never trusted so, because a mistake would change the verdict.
   bool may_replay() const { return work_of_replays_ * 3 <= work_; }
 
+  // This process ages the store, so that all later workers inherit its data.
+  void age_and_go_on() {
+    state_.is_ageing = true;
+    age_store(settings_.frame, strategy_, [this] {
+      if (progress_) progress_(state_, nullptr);
+      return is_late();
+    });
+    state_.is_ageing = false;
+    for (const uint64_t seed : std::exchange(waiting_, {})) start_job(seed);
+  }
+
   void start_job(uint64_t seed, const std::string& earlier_crash = "") {
     if (!is_in_range(seed, settings_)) return;
+    if (needs_ageing(settings_.frame, seed) || !waiting_.empty()) return waiting_.push_back(seed);
     const SeedOrigin origin = seed == settings_.first_seed ? settings_.from
                               : memory_                    ? memory_->choose(seed)
                                                            : SeedOrigin();
@@ -283,6 +297,7 @@ class SeedSearch {
   Clock::time_point saved_ = began_;
   std::optional<SearchMemory> memory_;
   uint64_t next_seed_ = settings_.first_seed;  // for a new worker
+  std::vector<uint64_t> waiting_;              // the seeds that wait until the store is aged
   Children children_;
   std::vector<Job> jobs_;                    // the job of each worker process, indexed by the worker's id
   SeedSet finished_;                         // the finished seeds, stored as offsets from the first seed

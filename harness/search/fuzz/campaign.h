@@ -79,8 +79,9 @@ struct CampaignState {
   // Describes how two runs of the same seed differed; empty if none did. Failures of a nondeterministic program cannot
   // be shrunk.
   std::string difference;
-  std::string error;     // a failure of the harness itself, or empty
-  bool refused = false;  // the error is that the nodes cannot be simulated
+  std::string error;       // a failure of the harness itself, or empty
+  bool refused = false;    // the error is that the nodes cannot be simulated
+  bool is_ageing = false;  // no seed runs now, because the store is being aged
   bool interrupted = false;
   bool stopped_at_first = false;  // by CampaignSettings::first_only
 };

@@ -13,6 +13,7 @@ namespace harness {
 // In how many seeds each goal was reached. A goal has a name such as "fault: kill".
 using SearchCoverage = std::map<std::string, int64_t>;
 
+inline constexpr std::string_view kGoalOfOldStore = "start: an old store";
 std::string goal_of(nemesis::FaultEvent::Action action);
 std::string goal_of(const nemesis::CrashSite& site);
 std::string goal_of_custom(const std::string& fault);

@@ -42,16 +42,12 @@ std::vector<RunMoment> reached_assertions(const checkers::History& history) {
 
 }  // namespace
 
-PlayOptions MomentWatcher::options() {
-  PlayOptions options;
-  options.on_call = [this](std::optional<checkers::Nanos> time, const std::string& node, nemesis::CrashPoint point) {
-    if (!time || !point.is_distinct() || calls_[node].size() >= kMaxWatched) return;
-    point.file = nemesis::pattern_of_file(point.file);
-    std::vector<Call>& calls = calls_[node];
-    if (!calls.empty() && calls.back().time == *time && calls.back().point.leads_to(point)) calls.pop_back();
-    calls.push_back({*time, std::move(point)});
-  };
-  return options;
+void MomentWatcher::see(std::optional<checkers::Nanos> time, const std::string& node, nemesis::CrashPoint point) {
+  if (!time || !point.is_distinct() || calls_[node].size() >= kMaxWatched) return;
+  point.file = nemesis::pattern_of_file(point.file);
+  std::vector<Call>& calls = calls_[node];
+  if (!calls.empty() && calls.back().time == *time && calls.back().point.leads_to(point)) calls.pop_back();
+  calls.push_back({*time, std::move(point)});
 }
 
 std::vector<RunMoment> MomentWatcher::moments(const Played& played, const RunSettings& settings, Millis since,

@@ -25,7 +25,8 @@ RunMoment moment_in(const checkers::Value& value);
 // Watches one run.
 class MomentWatcher {
  public:
-  PlayOptions options();  // they refer to this object
+  // For PlayOptions::on_call.
+  void see(std::optional<checkers::Nanos> time, const std::string& node, nemesis::CrashPoint point);
 
   // One moment of each kind, from `since` to the end of the main phase. The seed chooses among the first few.
   std::vector<RunMoment> moments(const Played& played, const RunSettings& settings, Millis since, uint64_t seed) const;

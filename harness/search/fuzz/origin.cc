@@ -7,7 +7,7 @@
 #include <map>
 #include <sstream>
 
-#include "harness/search/fuzz/strategy.h"
+#include "harness/search/fuzz/ageing.h"
 #include "harness/session/possible_faults.h"
 #include "harness/settings/calm_start.h"
 #include "nemesis/long_outage.h"
@@ -91,7 +91,7 @@ bool can_be_continued(const RunSettings& settings) {
 
 std::expected<RunSettings, std::string> settings_of_seed(const SwarmFrame& frame, const SearchStrategy& strategy,
                                                          uint64_t seed, const SeedOrigin& origin) {
-  if (origin.empty()) return draw_swarm(frame, strategy, seed);
+  if (origin.empty()) return draw_seed(frame, strategy, seed);
   if (!strategy.learns()) return std::unexpected(std::string("only the seeds of a target file can be continued"));
   const auto& [earlier, fault] = origin.back();
   auto parent = settings_of_seed(frame, strategy, earlier, {origin.begin(), origin.end() - 1});

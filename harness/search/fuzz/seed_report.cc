@@ -7,6 +7,7 @@
 #include "harness/base/printable.h"
 #include "harness/base/signals.h"
 #include "harness/search/fuzz/calibration.h"
+#include "harness/search/fuzz/compactions.h"
 #include "harness/search/fuzz/episodes.h"
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/search/fuzz/strategy.h"
@@ -102,7 +103,12 @@ SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uin
   MomentWatcher watcher;
   const bool stands_for_cluster = frame.pace.alone && settings.nodes == 1;  // the faults of a branch may need peers
   const bool is_watched = strategy.learns() && can_be_continued(settings) && !stands_for_cluster;
-  const auto played = play(settings, system, is_watched ? watcher.options() : PlayOptions());
+  CompactionWatcher compactions;
+  const auto see_call = [&](const auto&... call) {
+    compactions.see(call...);
+    if (is_watched) watcher.see(call...);
+  };
+  const auto played = play(settings, system, {.on_call = see_call});
   SeedReport report{.seed = seed, .stage = kDone, .processor_times = take_processor_times()};
   const size_t classes = seen.size();
   if (played) seen.insert(played->failures.begin(), played->failures.end());
@@ -123,6 +129,8 @@ SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uin
   for (const auto& [path, removed] : played->protected_paths)
     (removed ? report.protected_from_removal : report.protected_from_change).push_back(on_one_line(without_tabs(path)));
   strategy.observe(*played, report);
+  report.coverage.merge(compactions.coverage(played->history));
+  if (settings.world.old_writes > 0) report.coverage[std::string(kGoalOfOldStore)] = 1;
   for (const std::string& goal : goals_of_episodes(settings)) report.coverage[goal] = 1;
   std::ranges::copy(strategy.left_out(frame), std::back_inserter(report.not_tested));
   if (is_watched) {

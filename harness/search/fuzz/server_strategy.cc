@@ -5,6 +5,7 @@
 
 #include "harness/base/comma_list.h"
 #include "harness/base/signals.h"
+#include "harness/search/fuzz/ageing.h"
 #include "harness/search/fuzz/calibration.h"
 #include "harness/search/fuzz/coverage.h"
 #include "harness/search/fuzz/episodes.h"
@@ -159,11 +160,6 @@ bool pays_to_start_formed(RunSettings s, uint64_t work_of_start, const System& s
   return work && *work < work_of_start / 2;
 }
 
-bool needs_first_start(const RunSettings& s) {
-  return nemesis::any_of(s.nemeses, &nemesis::Nemesis::needs_old_program) ||
-         std::ranges::any_of(listed_faults(s), nemesis::is_at_start, &nemesis::FaultEvent::action);
-}
-
 class ServerStrategy : public SearchStrategy {
  public:
   using SearchStrategy::SearchStrategy;
@@ -191,6 +187,7 @@ class ServerStrategy : public SearchStrategy {
     if (pace.clients == 0) return pace;  // the store does not run
     if (has_tours(frame) && calm->cluster.roles.empty()) pace.tours = tours_of(frame);
     pace.alone = pace_alone(frame, *calm);
+    if (!system_.traits().images) pace.ageing = ageing_for(*calm, workloads_of(frame));
     return pace;
   }
 
@@ -263,10 +260,14 @@ class ServerStrategy : public SearchStrategy {
     return pace;
   }
 
+  std::vector<std::string> workloads_of(const SwarmFrame& frame) const {
+    if (!frame.workloads.empty()) return frame.workloads;
+    return frame.workload.empty() ? system_.traits().data : std::vector{frame.workload};
+  }
+
   // What a store can do without depends on the workload, whose requests may ask for other quorums or span shards.
   std::map<std::string, std::vector<std::string>> tours_of(SwarmFrame frame) const {
-    std::vector<std::string> workloads = frame.workloads;
-    if (workloads.empty()) workloads = frame.workload.empty() ? system_.traits().data : std::vector{frame.workload};
+    const std::vector<std::string> workloads = workloads_of(frame);
     std::map<std::string, std::vector<std::string>> tours;
     frame.has_tours = true;
     for (const std::string& workload : workloads) {

@@ -157,6 +157,11 @@ std::vector<std::string> simulated_nemeses() {
   return names;
 }
 
+bool needs_first_start(const RunSettings& s) {
+  return nemesis::any_of(s.nemeses, &nemesis::Nemesis::needs_old_program) ||
+         std::ranges::any_of(listed_faults(s), nemesis::is_at_start, &nemesis::FaultEvent::action);
+}
+
 void use_disk_rules(RunSettings& s, const SwarmFrame& frame) {
   const auto rules = frame.flags.find("disk-rules");
   s.disk_rules = rules != frame.flags.end() && conditions_of(s).power_cuts ? rules->second : "";

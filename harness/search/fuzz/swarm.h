@@ -19,6 +19,7 @@
 
 namespace harness {
 
+struct Ageing;
 class SearchStrategy;
 
 // What a search learns about a store before its first seed. The times say how long a user's program leaves its clients
@@ -39,6 +40,7 @@ struct Pace {
   uint64_t work_of_start = 0;                   // of a database: the system calls of its first start
   bool starts_formed = false;                   // it starts much sooner from the folders of a cluster that has formed
   std::shared_ptr<const Pace> alone = nullptr;  // its pace with one node, if it keeps its promises so
+  std::shared_ptr<Ageing> ageing = nullptr;     // if it can be aged (ageing.h)
 };
 
 // The settings that are the same for all seeds. Whatever is left empty is picked at random for each seed.
@@ -87,6 +89,9 @@ std::vector<std::string> simulated_nemeses();
 RunSettings simulated_run(const System& system, const std::string& workload = "");
 // Whether the settings are valid, and leave time for their faults.
 bool is_possible(const RunSettings& settings, const System& system);
+
+// Whether the run has a fault in the first start, or begins with an old version.
+bool needs_first_start(const RunSettings& settings);
 
 // Sets the --disk-rules of `frame` if the run has faults to which they apply, and else none.
 void use_disk_rules(RunSettings& settings, const SwarmFrame& frame);

@@ -284,8 +284,9 @@ TEST(Flags, ASearchTakesEveryFlagOfRunThatChoosesSettingsFaultsOrLoad) {
   for (const RunFlag& flag : run_flags()) {
     if (flag.write && fuzz.get_option_no_throw("--" + std::string(flag.name)) == nullptr) missing.push_back(flag.name);
   }
-  EXPECT_THAT(missing, testing::UnorderedElementsAre("upgrade-from", "sim-drawn", "sim-formed", "experiment", "sloppy",
-                                                     "strict", "lin", "no-load", "live", "fail-fast", "scenario"));
+  EXPECT_THAT(missing,
+              testing::UnorderedElementsAre("upgrade-from", "sim-drawn", "sim-formed", "sim-aged", "experiment",
+                                            "sloppy", "strict", "lin", "no-load", "live", "fail-fast", "scenario"));
   EXPECT_THAT(outcome_of(kFuzz, kBroadcast + " --no-hints").error(), HasSubstr("--no-hints has no effect"));
   EXPECT_THAT(outcome_of(kFuzz, "--sim-latency 50ms-200ms").error(), HasSubstr("at most 40 ms"));
 }

@@ -12,7 +12,7 @@
 
 static char data[1 << 24], out[1 << 22], **flaws;
 static const char* name = "log";
-static long size, additions;
+static long size, additions, entries;
 static int fd;
 
 static int has(const char* flaw) {
@@ -58,6 +58,7 @@ static void recover(void) {
   must(!ftruncate(fd, size) && !fsync(fd));
   sync_folder();
   if (has("snapshots")) load_snapshot();
+  for (long i = 0; i < size; ++i) entries += data[i] == '\n';
   if (has("rewrites-at-start")) write_all(name);
   if (has("unlinks-at-start")) write_all("new"), unlink(name), rename("new", name), sync_folder();
   if (has("needs-version")) {
@@ -104,6 +105,15 @@ static const char* add(const char* key, const char* member) {
     sync_folder();
   }
   if (has("snapshots") && ++additions % 10 == 0) take_snapshot();
+  if (has("compacts-when-old") && ++entries % 3000 == 0) {  // no flaw by itself
+    const char* second = memchr(data, '\n', size) + 1;
+    if (has("drops-oldest") && entries > 3000) memmove(data, second, size -= second - data);
+    write_all("new");
+    if (has("unlinks-first")) unlink(name);
+    must(!rename("new", name));
+    sync_folder();
+  }
+  if (has("dies-when-old") && ++entries == 2000) fputs("fatal: the table is full\n", stderr), exit(6);
   if (has("moves-log") && ++additions == 50) {  // for 12 ms the log is empty
     must(!truncate(name, 0));
     fputs("the log is being moved\n", stderr), usleep(12000);
