@@ -98,7 +98,7 @@ void print_remarks(Terminal& terminal, const CampaignState& state, const Campaig
 }
 
 int fuzz_command(const TypedFlags& of_seeds, TypedFlags of_search) {
-  auto setup = fuzz_setup_of(of_seeds);
+  auto setup = setup_of_seeds(of_seeds);
   if (!setup) return refuse_flags(setup.error());
   CampaignSettings& settings = setup->settings;
   if (auto read = read_search_flags(of_search, settings); !read) return complain(kBadArguments, read.error());

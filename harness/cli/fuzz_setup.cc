@@ -135,7 +135,7 @@ std::expected<SwarmFrame, std::string> frame_of(TypedFlags flags, std::vector<st
 
 }  // namespace
 
-std::expected<FuzzSetup, std::string> fuzz_setup_of(TypedFlags typed) {
+std::expected<FuzzSetup, std::string> setup_of_seeds(TypedFlags typed) {
   FuzzSetup setup;
   for (const char* name : {"target", "bin", "workload", "nemesis", "mode", "bug", "mend", "time-limit"}) {
     if (typed.contains(name) && typed.at(name).empty()) typed.erase(name);
@@ -194,7 +194,7 @@ std::expected<FuzzSetup, std::string> fuzz_setup_of(const std::vector<std::strin
   add_flags(app, kOfSeeds, flags);
   if (auto parsed = parse_arguments(app, in_own_spelling(app, arguments)); !parsed)
     return std::unexpected(parsed.error());
-  return fuzz_setup_of(std::move(flags));
+  return setup_of_seeds(std::move(flags));
 }
 
 }  // namespace harness

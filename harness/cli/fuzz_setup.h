@@ -22,7 +22,7 @@ struct FuzzSetup {
 };
 
 // Both accept only the flags that configure each seed's run (kOfSeeds).
-std::expected<FuzzSetup, std::string> fuzz_setup_of(TypedFlags typed);
+std::expected<FuzzSetup, std::string> setup_of_seeds(TypedFlags typed);
 std::expected<FuzzSetup, std::string> fuzz_setup_of(const std::vector<std::string>& arguments);
 
 // `flags` has those of kOfSearch, with their defaults.

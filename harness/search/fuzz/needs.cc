@@ -61,7 +61,7 @@ std::string to_text(const Needs& needs) {
 }
 
 std::string circumstances_of(std::string_view needs) {
-  if (needs == kNoFault) return "even without faults";
+  if (needs == kNoFault) return "with or without faults";
   if (const size_t at = needs.rfind(kBeforeRoles); at != std::string_view::npos)
     return fmt::format("{}, and that hits {}", circumstances_of(needs.substr(0, at)),
                        needs.substr(at + kBeforeRoles.size()));

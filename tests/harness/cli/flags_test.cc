@@ -71,6 +71,7 @@ const std::map<std::string, std::string> kValues = {
     {"ring", "equal:256"},
     {"sim-latency", "1ms-3ms"},
     {"sim-sync", "1ms-3ms"},
+    {"sim-aged", "100"},
     {"sim-drawn", "1/4"},
     {"request-timeout", "2s"},
     {"memory-mb", "512"},

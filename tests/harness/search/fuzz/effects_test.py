@@ -277,7 +277,7 @@ def test_a_search_says_what_its_list_gave_up(store, folder):
     text = store().harness("fuzz --target mystore.toml --runs 2 --known known.txt", expect=ANY_VERDICT).text
     assert re.findall("not tested, because it is known: (.*?)(?= not tested| no | *$)", text) == [
         "loss of data when a node is away and a node restarts", "the agreement of replicas, whatever the faults",
-        "loss of data when a power cut undoes the write to log", "wrong values even without faults"]
+        "loss of data when a power cut undoes the write to log", "wrong values with or without faults"]
 
 
 def test_a_kill_with_a_restart_at_once_is_told_once(store):
