@@ -85,6 +85,7 @@ Checked check_cart_layout(const RunSettings& s) {
 
 Checked check_age(const RunSettings& s) {
   if (s.world.old_writes == 0) return {};
+  if (!s.sim) return std::unexpected(std::string("--sim-aged needs --sim: only a simulated store can be aged"));
   if (!workloads::find_workload(s.workload)->ages)
     return std::unexpected(
         fmt::format("--sim-aged needs a workload whose keys are independent of each other, such as set or lin-kv, and "

@@ -80,7 +80,7 @@ Worlds worlds_of_servers() {
   worlds.real.lacks[Feature::kCrashPoints] = "a crash at a system call needs --sim";
   worlds.real.lacks.insert(kNoTriggers);
   worlds.real.idle_flags = worlds.simulated.idle_flags = {{"send-ahead", "gets one request at a time"}};
-  for (const char* flag : {"sim-latency", "sim-sync", "sim-drawn", "sim-formed", "sim-aged"})
+  for (const char* flag : {"sim-latency", "sim-sync", "sim-drawn", "sim-formed"})
     worlds.real.idle_flags[flag] = "is not simulated without --sim";
   return worlds;
 }

@@ -6,6 +6,7 @@
 
 #include "harness/base/printable.h"
 #include "harness/base/signals.h"
+#include "harness/search/fuzz/ageing.h"
 #include "harness/search/fuzz/calibration.h"
 #include "harness/search/fuzz/compactions.h"
 #include "harness/search/fuzz/episodes.h"
@@ -103,7 +104,8 @@ SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uin
   MomentWatcher watcher;
   const bool stands_for_cluster = frame.pace.alone && settings.nodes == 1;  // the faults of a branch may need peers
   const bool is_watched = strategy.learns() && can_be_continued(settings) && !stands_for_cluster;
-  CompactionWatcher compactions;
+  const bool is_old = settings.world.old_writes > 0;
+  CompactionWatcher compactions(is_old ? frame.pace.ageing->age->late_calls : std::set<nemesis::CrashPoint>());
   const auto see_call = [&](const auto&... call) {
     compactions.see(call...);
     if (is_watched) watcher.see(call...);
@@ -130,7 +132,7 @@ SeedReport run_seed(const SwarmFrame& frame, const SearchStrategy& strategy, uin
     (removed ? report.protected_from_removal : report.protected_from_change).push_back(on_one_line(without_tabs(path)));
   strategy.observe(*played, report);
   report.coverage.merge(compactions.coverage(played->history));
-  if (settings.world.old_writes > 0) report.coverage[std::string(kGoalOfOldStore)] = 1;
+  if (is_old) report.coverage[std::string(kGoalOfOldStore)] = 1;
   for (const std::string& goal : goals_of_episodes(settings)) report.coverage[goal] = 1;
   std::ranges::copy(strategy.left_out(frame), std::back_inserter(report.not_tested));
   if (is_watched) {

@@ -38,7 +38,7 @@ const Command kCommands[] = {
      kOfRun,
      {"--seed 1", "--seed 1 --sim -w register --nemesis partition,kill", "--seed 1 --sim -w counter",
       "--seed 1 -w set --nemesis power-loss", "--seed 1 --sim " + kBroadcast, "--seed 1 " + kTransactions,
-      "--seed 1 " + kLinKv}},
+      "--seed 1 " + kLinKv, "--seed 1 --sim --target redis -w set"}},
     {"test",
      kOfTest,
      {"--seed 1 --sim --nemesis pause " + kBroadcast, "--seed 1 " + kTransactions, "--seed 1 " + kLinKv,
@@ -226,7 +226,8 @@ TEST_P(EveryFlag, ChangesOnlyWhatItNamesInEverySpelling) {
       ++tried;
       for (const std::string& spelling : other_spellings(app, *option))
         EXPECT_EQ(accepted(command, fmt::format("{} {}{}", command.lines[i], spelling, value)), *after) << spelling;
-      if (flag == "workload" || flag == "bin") continue;  // each workload and each kind of store has its own defaults
+      // Each workload and each kind of store has its own defaults.
+      if (flag == "workload" || flag == "bin" || (flag == "target" && command.lines[i].contains("--target"))) continue;
       const Names changed = side_effects(command, flag, before[i], *after);
       // Only a search may change more, and then it says so. The faults of a limit do not depend on other flags.
       if (command.set != kOfSeeds || after->notes == before[i].notes) {

@@ -28,6 +28,7 @@ def test_the_loss_of_an_old_write_is_found_and_replays_alone(store):
     assert found["name"].startswith("data is lost") and int(found["first_seed"]) % 4 == 0
     runs = [store.harness("run --sim --json --schedule", found["folder"], expect=INVALID).json["run"] for _ in range(2)]
     assert runs[0]["trace_hash"] == runs[1]["trace_hash"]
+    assert "needs --sim" in store.harness("run --schedule", found["folder"], expect=BAD_INPUT).text
     assert "when the store was aged" in " ".join((store.folder / found["folder"] / "story.txt").read_text().split())
     assert store.harness("check store/latest --json", expect=INVALID).violated
 
@@ -39,7 +40,7 @@ def test_a_late_compaction_is_crashed(store):
 
 def test_a_correct_old_store_passes_and_is_crashed_in_its_compaction(store):
     seeds = coverage(store("compacts-when-old").search("--seed 32 --runs 16", VALID))
-    assert seeds[OLD_SEEDS] >= 3 and seeds["crash point: before rename new"] > 0
+    assert seeds[OLD_SEEDS] >= 3 and seeds["crash point: before rename new"] > 0 and "during a fault: write new" in seeds
 
 
 def test_a_search_says_whether_a_compaction_came_during_a_fault(store):
