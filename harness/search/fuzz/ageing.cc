@@ -49,7 +49,9 @@ class LateMoments {
 std::optional<StoreAge> find_age(const RunSettings& run, int lead, const System& system,
                                  const std::function<bool()>& must_stop) {
   LateMoments late;
-  const auto made = Session::create(forming_run(run, system), system, {.watcher = {.interrupted = must_stop}});
+  Session::Options options;
+  options.watcher.interrupted = must_stop;
+  const auto made = Session::create(forming_run(run, system), system, std::move(options));
   if (!made) return StoreAge();
   Session& session = **made;
   Phases& phases = session.phases();
