@@ -57,6 +57,7 @@ void print_processor_times(Terminal& terminal, const CampaignState& state) {
 
 std::string in_words(const std::optional<StoreAge>& age) {
   if (!age) return fmt::format("no seed began with an old store; every fourth does, from seed {} on", kFirstOldSeed);
+  if (!age->error.empty()) return "no seed began with an old store, because ageing it failed: " + defused(age->error);
   if (age->writes == 0) {
     return fmt::format("no seed began with an old store: {} writes led to no file call that a young one does not make",
                        with_commas(age->tried));

@@ -115,7 +115,9 @@ std::expected<void, RunError> keep_formed(const RunSettings& settings, const Sys
   return formed_cluster(settings, system).transform([](const FormedCluster*) {});
 }
 
-std::expected<ClusterPast, RunError> begin_formed(Testbed& testbed, const RunSettings& settings, const System& system) {
+std::expected<const ClusterPast*, RunError> begin_formed(Testbed& testbed, const RunSettings& settings, const System& system) {
+  static const ClusterPast kNoPast;
+  if (!starts_formed(settings)) return &kNoPast;
   const auto cluster = formed_cluster(settings, system);
   if (!cluster) return std::unexpected(cluster.error());
   const FormedCluster& formed = **cluster;
@@ -126,7 +128,7 @@ std::expected<ClusterPast, RunError> begin_formed(Testbed& testbed, const RunSet
     if (!unpacked) return std::unexpected(failure_of_forming(settings, unpacked.error()));
   }
   testbed.environment().loop.run_until([] { return false; }, formed.stopped);  // no clock may go back
-  return formed.past;
+  return &formed.past;
 }
 
 }  // namespace harness

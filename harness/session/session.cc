@@ -85,8 +85,9 @@ Session::Status Session::set_up(Options options) {
   }
 
   if (Status made = make_testbed(options); !made) return made;
-  const auto past = starts_formed(settings_) ? begin_formed(*testbed_, settings_, system_) : ClusterPast();
-  if (!past) return std::unexpected(past.error());
+  const auto formed = begin_formed(*testbed_, settings_, system_);
+  if (!formed) return std::unexpected(formed.error());
+  const ClusterPast& past = **formed;
   if (!settings_.trace.empty()) testbed_->trace().open(settings_.trace);
   if (!testbed_->trace())
     return std::unexpected(RunError{kBadArguments, errno_text("--trace: cannot write " + settings_.trace.string())});
@@ -108,11 +109,11 @@ Session::Status Session::set_up(Options options) {
   if (!recorder) return std::unexpected(failure(recorder.error()));
   recorder_ = std::move(*recorder);
   if (settings_.live) recorder_->check_live();
-  for (const checkers::Event& event : past->writes) recorder_->add(event);
-  for (const checkers::NodeExit& crash : past->crashes) recorder_->add(crash);
+  for (const checkers::Event& event : past.writes) recorder_->add(event);
+  for (const checkers::NodeExit& crash : past.crashes) recorder_->add(crash);
   phases_ = std::make_unique<Phases>(RunContext::Inputs{settings_, system_, run_plan(settings_, system_), environment,
                                                         *recorder_, std::move(options.schedule),
-                                                        extend(std::move(options.watcher)), past->keys});
+                                                        extend(std::move(options.watcher)), past.keys});
   if (!settings_.programs.invariants.empty() || !settings_.programs.scenario.empty())
     monitors_ = std::make_unique<Monitors>(*this, system_, *testbed_->programs());
 

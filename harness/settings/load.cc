@@ -83,7 +83,7 @@ Checked check_cart_layout(const RunSettings& s) {
       fmt::format("--cart-layout {} has no effect: the workload is {}", to_string(s.cluster.cart_layout), s.workload));
 }
 
-Checked check_age(const RunSettings& s) {
+Checked check_age(const RunSettings& s, const System& system) {
   if (s.world.old_writes == 0) return {};
   if (!s.sim) return std::unexpected(std::string("--sim-aged needs --sim: only a simulated store can be aged"));
   if (!workloads::find_workload(s.workload)->ages)
@@ -91,9 +91,8 @@ Checked check_age(const RunSettings& s) {
         fmt::format("--sim-aged needs a workload whose keys are independent of each other, such as set or lin-kv, and "
                     "{} is not one",
                     s.workload));
-  if (!s.cluster.survives_kill())
-    return std::unexpected(fmt::format(
-        "--sim-aged needs a store that keeps its data when all nodes restart, and {} does not promise that", s.target));
+  if (const std::string_view why = why_folders_do_not_suffice(s, system); !why.empty())
+    return std::unexpected(fmt::format("--sim-aged needs a store whose data folders hold all its state, but {} {}", s.target, why));
   return check_range("sim-aged", s.world.old_writes, 0, kMaxOldWrites);
 }
 
@@ -167,11 +166,17 @@ std::vector<RunFlag> load_flags() {
   return table;
 }
 
+std::string_view why_folders_do_not_suffice(const RunSettings& s, const System& system) {
+  if (!s.cluster.survives_kill()) return "does not promise to keep its data when all nodes restart";
+  if (!s.cluster.roles.empty()) return "has roles, whose jobs may keep files elsewhere";
+  return system.traits().images ? "runs from an image, which may keep files elsewhere" : "";
+}
+
 Checked check_load(const RunSettings& s, const System& system) {
   return first_error({check_cart_layout(s), check_time("time-limit", s.time_limit, Millis(100), kMaxTimeLimit),
                       check_range("concurrency", s.concurrency, 1, kMaxConcurrency),
                       check_range("send-ahead", s.send_ahead, 0, 100), check_rate(s.rate), check_no_load(s),
-                      check_padding(s, system), check_age(s), check_shape(s), check_retries(s, system),
+                      check_padding(s, system), check_age(s, system), check_shape(s), check_retries(s, system),
                       check_coordination(s, system)});
 }
 

@@ -177,6 +177,8 @@ bool compares_replicas(const RunSettings& settings, const System& system);
 
 // Returns the variant of the register workload to use with these cluster settings.
 workloads::Registers registers(const ClusterSettings& cluster);
+// Why a later run cannot begin from the data folders of this cluster, as a clause about the store; or "" if it can.
+std::string_view why_folders_do_not_suffice(const RunSettings& settings, const System& system);
 inline bool starts_formed(const RunSettings& settings) {
   return settings.sim && (settings.world.starts_formed || settings.world.old_writes > 0);
 }

@@ -46,19 +46,19 @@ class LateMoments {
 
 // The second moment is better than the first, because it replaces or removes what the first has made. A crash ends the
 // ageing too, and the old seeds then report it.
-std::optional<StoreAge> find_age(const RunSettings& run, int lead, const System& system,
+StoreAge find_age(const RunSettings& run, int lead, const System& system,
                                  const std::function<bool()>& must_stop) {
   LateMoments late;
   Session::Options options;
   options.watcher.interrupted = must_stop;
   const auto made = Session::create(forming_run(run, system), system, std::move(options));
-  if (!made) return StoreAge();
+  if (!made) return {.error = made.error().message};
   Session& session = **made;
   Phases& phases = session.phases();
   const auto sent = [&phases] { return static_cast<int>(phases.clients().counts().sent); };
   session.testbed().observe(
       {.on_call = [&](const std::string&, const nemesis::CrashPoint& point) { late.see(point, sent()); }});
-  if (!session.start_nodes()) return Signals::interrupted() || must_stop() ? std::nullopt : std::optional(StoreAge());
+  if (const auto started = session.start_nodes(); !started) return {.error = started.error().message};
   const uint64_t budget = session.testbed().work().events + kMaxSystemCalls;
   phases.clients().on_completion = [&](int, const checkers::Event&) {
     const bool has_seen_two = late.moments.size() >= 2 && sent() >= late.moments.back() + lead;
@@ -68,20 +68,18 @@ std::optional<StoreAge> find_age(const RunSettings& run, int lead, const System&
   };
   (void)phases.main_phase();
   session.testbed().observe({});
-  if (Signals::interrupted() || must_stop()) return std::nullopt;
   const int writes = !session.first_crashed().empty() ? sent() : late.moments.empty() ? 0 : late.moments.back() - lead;
-  return StoreAge{std::min(sent(), kMaxWrites), writes, std::move(late.calls)};
+  return {std::min(sent(), kMaxWrites), writes, std::move(late.calls)};
 }
 
 }  // namespace
 
 // A workload that overwrites its values would leave few of the old writes to be checked.
-std::shared_ptr<Ageing> ageing_for(const RunSettings& usual, const std::vector<std::string>& workloads) {
-  std::vector<std::string> fit = workloads;
-  std::erase_if(fit, [](const std::string& name) { return !workloads::find_workload(name)->ages; });
-  if (fit.empty() || !usual.cluster.survives_kill() || !usual.cluster.roles.empty()) return nullptr;
+std::shared_ptr<Ageing> ageing_for(std::vector<std::string> workloads) {
+  std::erase_if(workloads, [](const std::string& name) { return !workloads::find_workload(name)->ages; });
+  if (workloads.empty()) return nullptr;
   const auto overwrites = [](const std::string& name) { return rules_of(workloads::data_of(name)).overwrites; };
-  return std::make_shared<Ageing>(std::ranges::min(fit, {}, overwrites));
+  return std::make_shared<Ageing>(std::ranges::min(workloads, {}, overwrites));
 }
 
 bool needs_ageing(const SwarmFrame& frame, uint64_t seed) {
@@ -93,9 +91,10 @@ void age_store(const SwarmFrame& frame, const SearchStrategy& strategy, const st
   constexpr int kLeastLead = 50;
   RunSettings run = strategy.sample(frame_of_old_seeds(frame), {{"sim", ""}, {"seed", "1"}}).value();
   run.world.old_writes = kMaxWrites;
-  std::optional<StoreAge>& age = frame.pace.ageing->age;
-  age = find_age(run, std::max(kLeastLead, frame.pace.operations / 4), strategy.system(), must_stop);
-  run.world.old_writes = age ? age->writes : 0;
+  StoreAge age = find_age(run, std::max(kLeastLead, frame.pace.operations / 4), strategy.system(), must_stop);
+  if (Signals::interrupted() || must_stop()) return;
+  run.world.old_writes = age.writes;
+  frame.pace.ageing->age = std::move(age);
   if (run.world.old_writes > 0) (void)keep_formed(run, strategy.system());  // a seed reports its error
 }
 

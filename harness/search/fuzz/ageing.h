@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -19,6 +20,7 @@ struct StoreAge {
   int tried = 0;                                  // so many writes were sent to find the moment
   int writes = 0;                                 // that old seeds begin with; 0 if no such moment came
   std::set<nemesis::CrashPoint> late_calls = {};  // the kinds of calls that a young store did not make
+  std::string error = {};  // why the store could not be aged, or empty
 };
 
 // Part of a search's Pace. Seeds depend on `age` only through draw_seed(), which learns it when it is first needed.
@@ -27,8 +29,8 @@ struct Ageing {
   std::optional<StoreAge> age = {};
 };
 
-// Null if this store cannot be aged. `usual` is a run of the search, and `workloads` are all that its seeds may have.
-std::shared_ptr<Ageing> ageing_for(const RunSettings& usual, const std::vector<std::string>& workloads);
+// `workloads` are all that the seeds may have. Null if none of them can age a store.
+std::shared_ptr<Ageing> ageing_for(std::vector<std::string> workloads);
 
 // Whether draw_seed() would first have to age the store. That takes long, and no child process may run meanwhile.
 bool needs_ageing(const SwarmFrame& frame, uint64_t seed);

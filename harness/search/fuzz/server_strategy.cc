@@ -150,10 +150,9 @@ std::optional<uint64_t> start_of_valid_run(RunSettings s, const System& system) 
 }
 
 // A formed cluster has been shut down once, and a new one has bugs of its own. So it must save much, and be right.
-// The files of an image or of a job may lie outside the data folders.
 bool pays_to_start_formed(RunSettings s, uint64_t work_of_start, const System& system) {
   constexpr uint64_t kSlowStart = 20'000;  // system calls, about half a second
-  if (work_of_start < kSlowStart || !s.cluster.survives_kill() || !s.cluster.roles.empty() || system.traits().images)
+  if (work_of_start < kSlowStart || !why_folders_do_not_suffice(s, system).empty())
     return false;
   s.world.starts_formed = true;
   const std::optional<uint64_t> work = start_of_valid_run(s, system);
@@ -187,7 +186,7 @@ class ServerStrategy : public SearchStrategy {
     if (pace.clients == 0) return pace;  // the store does not run
     if (has_tours(frame) && calm->cluster.roles.empty()) pace.tours = tours_of(frame);
     pace.alone = pace_alone(frame, *calm);
-    if (!system_.traits().images) pace.ageing = ageing_for(*calm, workloads_of(frame));
+    if (why_folders_do_not_suffice(*calm, system_).empty()) pace.ageing = ageing_for(workloads_of(frame));
     return pace;
   }
 

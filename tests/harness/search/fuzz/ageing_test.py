@@ -23,7 +23,7 @@ def said(store, flags, expect=VALID):
 
 def test_the_loss_of_an_old_write_is_found_and_replays_alone(store):
     store("compacts-when-old drops-oldest")
-    search = "fuzz --target mystore.toml --jobs 2 --seed 29 --runs 40 --first-only --shrink-time 5s --json"
+    search = "fuzz --target mystore.toml --jobs 2 --seed 29 --runs 40 --first-only --shrink-time 0s --json"
     [found] = store.harness(search, expect=INVALID).json["found"]
     assert found["name"].startswith("data is lost") and int(found["first_seed"]) % 4 == 0
     runs = [store.harness("run --sim --json --schedule", found["folder"], expect=INVALID).json["run"] for _ in range(2)]
@@ -65,6 +65,13 @@ def test_old_writes_are_checked_but_prove_nothing_about_the_run(store):
     assert run.results["stats"]["details"]["add"]["count"] == 1
     assert len((store.folder / "store/latest/schedule.txt").read_text().split("set.add")) == 2
     store("loses-at-sigterm").replay(ADD, INVALID, "--sim --sim-aged 300")
+
+
+def test_a_store_whose_folders_do_not_hold_all_is_not_aged(store):
+    assert "does not promise to keep its data" in store(top='survives = "nothing"').replay(ADD, BAD_INPUT, "--sim --sim-aged 9").text
+    target = store().folder / "mystore.toml"
+    target.write_text(target.read_text().replace("nodes = 1", "").replace("[node]", "[role.db]\nserves_clients = true"))
+    assert "has roles" in store.harness("run --sim --sim-aged 9 --target mystore.toml", expect=BAD_INPUT).text
 
 
 @pytest.mark.parametrize("flags, message", [("--sim-aged 10", "needs a store from a target file"),
