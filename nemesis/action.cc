@@ -67,6 +67,10 @@ Action crashes(Action action, std::optional<Id> with_power = {}) {
   return action;
 }
 
+Action at_start(Id id, std::string_view name, Id crash) {
+  return {.id = id, .name = name, .operands = Operands::kNodes, .by_runner = true, .crash_at_start = crash};
+}
+
 std::vector<Action> make_actions() {
   return {
       {.id = Id::kPartition,
@@ -175,10 +179,8 @@ std::vector<Action> make_actions() {
       {.id = Id::kUpgrade, .name = "upgrade", .operands = Operands::kNodes},
       crashes(takes_down(Id::kKill, "kill", Effect::kDown)),
       takes_down(Id::kTerminate, "terminate", Effect::kDown),
-      crashes({.id = Id::kKillAtStart, .name = "kill-at-start", .operands = Operands::kNodes, .by_runner = true}),
-      crashes(
-          {.id = Id::kCutPowerAtStart, .name = "cut-power-at-start", .operands = Operands::kNodes, .by_runner = true},
-          Id::kKillAtStart),
+      crashes(at_start(Id::kKillAtStart, "kill-at-start", Id::kKill)),
+      crashes(at_start(Id::kCutPowerAtStart, "cut-power-at-start", Id::kCutPower), Id::kKillAtStart),
       takes_down(Id::kUnplug, "unplug", Effect::kDown),
       takes_down(Id::kLoseDisk, "lose-disk", Effect::kDiskLost),
       {.id = Id::kCopyDisk, .name = "copy-disk", .operands = Operands::kNodes},
@@ -284,7 +286,7 @@ bool only_ends_a_fault(Id action) {
                              [action](const Action& other) { return !other.in_force.empty() && other.undo == action; });
 }
 
-bool is_at_start(Id action) { return action == Id::kKillAtStart || action == Id::kCutPowerAtStart; }
+bool is_at_start(Id action) { return info(action).crash_at_start.has_value(); }
 bool changes_members(Id action) { return info(action).operands == Operands::kMembers; }
 bool kills(Id action) { return info(action).effect == Effect::kDown || action == Id::kKillAckers; }
 

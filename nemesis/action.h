@@ -194,6 +194,8 @@ struct Action {
   bool takes_point = false;  // it can wait for a system call (crash_point.h)
   // Set if it cuts the power: the action that does the same to a machine which keeps its power.
   std::optional<FaultEvent::Action> with_power = {};
+  // Set if it takes place in a node's first start, before the history begins: the crash that the hosts then carry out.
+  std::optional<FaultEvent::Action> crash_at_start = {};
 };
 
 // All actions. Faults that are still in force at the end of a run are undone in this order, so that the network is

@@ -70,6 +70,8 @@ std::expected<Schedule, std::string> draw_with_rest(Settings settings, Millis re
 
 }  // namespace
 
+FaultEvent::Action main_action_of(std::string_view nemesis) { return find_nemesis(nemesis)->actions.front(); }
+
 const Nemesis* find_nemesis(std::string_view name) {
   const std::vector<Nemesis>& all = all_nemeses();
   const auto found = std::find_if(all.begin(), all.end(), [name](const Nemesis& n) { return n.name == name; });

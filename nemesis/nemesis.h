@@ -99,6 +99,8 @@ struct Nemesis {
 };
 const std::vector<Nemesis>& all_nemeses();
 const Nemesis* find_nemesis(std::string_view name);  // null if no nemesis has this name
+// The first of its actions, after which it is named. There must be such a nemesis, and it must have actions.
+FaultEvent::Action main_action_of(std::string_view nemesis);
 // Calls `why_not` for each action of the nemesis, and returns the first objection. Returns "" if all actions are
 // possible.
 std::string why_impossible(const Nemesis& nemesis, const std::function<std::string(FaultEvent::Action)>& why_not);

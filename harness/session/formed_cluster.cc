@@ -115,7 +115,8 @@ std::expected<void, RunError> keep_formed(const RunSettings& settings, const Sys
   return formed_cluster(settings, system).transform([](const FormedCluster*) {});
 }
 
-std::expected<const ClusterPast*, RunError> begin_formed(Testbed& testbed, const RunSettings& settings, const System& system) {
+std::expected<const ClusterPast*, RunError> begin_formed(Testbed& testbed, const RunSettings& settings,
+                                                         const System& system) {
   static const ClusterPast kNoPast;
   if (!starts_formed(settings)) return &kNoPast;
   const auto cluster = formed_cluster(settings, system);

@@ -27,7 +27,9 @@ RunSettings forming_run(const RunSettings& settings, const System& system);
 // The first call for such settings forms the cluster. Its data then stays in memory, also for the forked copies of this
 // process.
 std::expected<void, RunError> keep_formed(const RunSettings& settings, const System& system);
-// The same, and fills the folders of a testbed of servers whose nodes have not started. It does nothing unless the settings ask for a formed cluster. The result lasts as long as the process.
-std::expected<const ClusterPast*, RunError> begin_formed(Testbed& testbed, const RunSettings& settings, const System& system);
+// The same, and fills the folders of a testbed of servers whose nodes have not started. It does nothing unless the
+// settings ask for a formed cluster. The result lasts as long as the process.
+std::expected<const ClusterPast*, RunError> begin_formed(Testbed& testbed, const RunSettings& settings,
+                                                         const System& system);
 
 }  // namespace harness

@@ -92,7 +92,8 @@ Checked check_age(const RunSettings& s, const System& system) {
                     "{} is not one",
                     s.workload));
   if (const std::string_view why = why_folders_do_not_suffice(s, system); !why.empty())
-    return std::unexpected(fmt::format("--sim-aged needs a store whose data folders hold all its state, but {} {}", s.target, why));
+    return std::unexpected(
+        fmt::format("--sim-aged needs a store whose data folders hold all its state, but {} {}", s.target, why));
   return check_range("sim-aged", s.world.old_writes, 0, kMaxOldWrites);
 }
 

@@ -12,8 +12,7 @@ FirstStartCrash::FirstStartCrash(Faults& faults, Loop& loop, Hosts& hosts, nemes
     : faults_(faults),
       hosts_(hosts),
       line_(std::move(line)),
-      crash_(nemesis::loses_unsynced(line_.action) ? nemesis::FaultEvent::Action::kCutPower
-                                                   : nemesis::FaultEvent::Action::kKill),
+      crash_(nemesis::info(line_.action).crash_at_start.value()),
       is_required_(is_required),
       has_crashed_(has_crashed),
       timer_(loop, std::bind_front(&FirstStartCrash::kill_and_restart, this), Faults::kRank) {

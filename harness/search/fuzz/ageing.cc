@@ -46,8 +46,7 @@ class LateMoments {
 
 // The second moment is better than the first, because it replaces or removes what the first has made. A crash ends the
 // ageing too, and the old seeds then report it.
-StoreAge find_age(const RunSettings& run, int lead, const System& system,
-                                 const std::function<bool()>& must_stop) {
+StoreAge find_age(const RunSettings& run, int lead, const System& system, const std::function<bool()>& must_stop) {
   LateMoments late;
   Session::Options options;
   options.watcher.interrupted = must_stop;

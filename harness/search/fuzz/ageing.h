@@ -20,7 +20,7 @@ struct StoreAge {
   int tried = 0;                                  // so many writes were sent to find the moment
   int writes = 0;                                 // that old seeds begin with; 0 if no such moment came
   std::set<nemesis::CrashPoint> late_calls = {};  // the kinds of calls that a young store did not make
-  std::string error = {};  // why the store could not be aged, or empty
+  std::string error = {};                         // why the store could not be aged, or empty
 };
 
 // Part of a search's Pace. Seeds depend on `age` only through draw_seed(), which learns it when it is first needed.

@@ -88,14 +88,13 @@ std::vector<std::string> nodes_that_recover(const RunSettings& settings) {
 
 }  // namespace
 
-std::vector<nemesis::FaultEvent::Action> survivable_crashes(const SwarmFrame& frame, const RunSettings& settings) {
-  using enum nemesis::FaultEvent::Action;
-  std::vector<nemesis::FaultEvent::Action> crashes;
+std::vector<std::string> survivable_crashes(const SwarmFrame& frame, const RunSettings& settings) {
+  std::vector<std::string> nemeses;
   if (!settings.cluster.survives_kill()) return {};
-  if (allows(frame, "kill")) crashes.push_back(kKill);
+  if (allows(frame, "kill")) nemeses.emplace_back("kill");
   if (allows(frame, "power-loss") && !settings.cluster.declared.may_lose_all_at_power_cut())
-    crashes.push_back(kCutPower);
-  return crashes;
+    nemeses.emplace_back("power-loss");
+  return nemeses;
 }
 
 Pace calibrate(RunSettings settings, const System& system) {

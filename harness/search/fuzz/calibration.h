@@ -11,8 +11,8 @@
 
 namespace harness {
 
-// A kill and a power cut, as far as the search may use them and the store promises to survive them.
-std::vector<nemesis::FaultEvent::Action> survivable_crashes(const SwarmFrame& frame, const RunSettings& settings);
+// The nemeses kill and power-loss, as far as the search may use them and the store promises to survive them.
+std::vector<std::string> survivable_crashes(const SwarmFrame& frame, const RunSettings& settings);
 
 // `settings` are those of any simulated run of the store; its `custom` lists the maintenance operations to try. A call
 // that is made a thousand times is one site, and so is one that is made once. The result is the default if the run

@@ -10,7 +10,8 @@ SearchMemory::SearchMemory(const SwarmFrame& frame, const SearchStrategy& strate
   using enum nemesis::FaultEvent::Action;
   const RunSettings usual = strategy.sample(frame, {{"sim", ""}}).value_or(simulated_run(strategy.system()));
   nodes_ = nemesis_settings(usual).nodes;
-  faults_ = crashes_ = survivable_crashes(frame, usual);
+  std::ranges::transform(survivable_crashes(frame, usual), std::back_inserter(crashes_), nemesis::main_action_of);
+  faults_ = crashes_;
   if (allows(frame, "pause") && usual.nodes > 1) faults_.push_back(kPause);
   if (allows(frame, "partition") && usual.nodes > 1) faults_.push_back(kPartition);
   // Episodes crash at these anyway.

@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <map>
 #include <sstream>
 
 #include "harness/search/fuzz/ageing.h"
@@ -19,11 +18,12 @@ namespace {
 using FaultLines = std::vector<nemesis::FaultEvent>;
 using FaultId = nemesis::FaultEvent::Action;
 
-// The faults that a branch can begin with, and their nemeses.
-const std::map<FaultId, std::string> kBranchFaults = {{FaultId::kKill, "kill"},
-                                                      {FaultId::kCutPower, "power-loss"},
-                                                      {FaultId::kPause, "pause"},
-                                                      {FaultId::kPartition, "partition"}};
+// The nemesis of a fault that a branch can begin with, or "".
+std::string_view nemesis_of_branch(FaultId action) {
+  constexpr std::string_view kNemeses[] = {"kill", "power-loss", "pause", "partition"};
+  const auto* found = std::ranges::find(kNemeses, action, nemesis::main_action_of);
+  return found == std::end(kNemeses) ? "" : *found;
+}
 
 bool mixes_with_others(const std::string& name, const RunSettings& s) {
   const nemesis::Nemesis& info = *nemesis::find_nemesis(name);
@@ -50,8 +50,8 @@ RunSettings with_fault(RunSettings s, nemesis::FaultEvent fault, const SwarmFram
   insert(end);
   s.given_faults = std::move(lines);
   std::erase(s.nemeses, "none");
-  if (const std::string& name = kBranchFaults.at(fault.action); std::ranges::count(s.nemeses, name) == 0)
-    s.nemeses.push_back(name);
+  if (const std::string_view name = nemesis_of_branch(fault.action); !std::ranges::contains(s.nemeses, name))
+    s.nemeses.emplace_back(name);
   use_disk_rules(s, frame);
   return s;
 }
@@ -74,7 +74,7 @@ std::expected<SeedOrigin, std::string> parse_origin(const std::string& text) {
     words >> branch.seed >> std::ws;
     std::getline(words, line);
     const auto faults = nemesis::parse_schedule(line).value_or(nemesis::Schedule()).faults;
-    if (faults.size() != 1 || faults.front().trigger || !kBranchFaults.contains(faults.front().action)) {
+    if (faults.size() != 1 || faults.front().trigger || nemesis_of_branch(faults.front().action).empty()) {
       return std::unexpected(fmt::format(
           R"(expected a seed and a line with kill, cut-power, pause or partition, as in "12 @3.250s kill n1", but got "{}")",
           part));

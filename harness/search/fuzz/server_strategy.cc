@@ -26,7 +26,7 @@ using workloads::Random;
 using FaultAction = nemesis::FaultEvent::Action;
 
 bool may_cut_power(const SwarmFrame& frame, const RunSettings& s) {
-  return std::ranges::any_of(survivable_crashes(frame, s), nemesis::cuts_power);
+  return std::ranges::contains(survivable_crashes(frame, s), "power-loss");
 }
 
 // The maintenance operations of a search, as for --custom.
@@ -124,15 +124,13 @@ bool has_tours(const SwarmFrame& frame) { return frame.has_tours.value_or(allows
 // The frame of a seed with one node, where no replica hides a bad recovery. It has only crashes, because a store may
 // count on its replicas for other faults. `s` is a usual run of the search.
 std::optional<SwarmFrame> with_one_node(SwarmFrame frame, const RunSettings& s) {
-  const std::vector<FaultAction> crashes = survivable_crashes(frame, s);
+  std::vector<std::string> crashes = survivable_crashes(frame, s);
   if (s.nodes == 1 || !s.cluster.roles.empty() || crashes.empty() || frame.flags.contains("nodes") ||
       frame.flags.contains("aim") || !flag_against_episodes(frame).empty())
     return std::nullopt;
   frame.flags["nodes"] = "1";
   frame.has_tours = false;
-  frame.nemeses.clear();
-  for (const FaultAction crash : crashes)
-    frame.nemeses.emplace_back(crash == FaultAction::kKill ? "kill" : "power-loss");
+  frame.nemeses = std::move(crashes);
   return frame;
 }
 
@@ -152,8 +150,7 @@ std::optional<uint64_t> start_of_valid_run(RunSettings s, const System& system) 
 // A formed cluster has been shut down once, and a new one has bugs of its own. So it must save much, and be right.
 bool pays_to_start_formed(RunSettings s, uint64_t work_of_start, const System& system) {
   constexpr uint64_t kSlowStart = 20'000;  // system calls, about half a second
-  if (work_of_start < kSlowStart || !why_folders_do_not_suffice(s, system).empty())
-    return false;
+  if (work_of_start < kSlowStart || !why_folders_do_not_suffice(s, system).empty()) return false;
   s.world.starts_formed = true;
   const std::optional<uint64_t> work = start_of_valid_run(s, system);
   return work && *work < work_of_start / 2;
@@ -195,7 +192,7 @@ class ServerStrategy : public SearchStrategy {
     const nemesis::EpisodeSettings store = episodes_of_servers(s, frame, system_);
     std::vector<std::string> all = goals_of_episodes(frame, store);
     for (const std::string& name : store.run.nemeses) {
-      if (name != "none" && name != "custom") all.push_back(goal_of(nemesis::find_nemesis(name)->actions.front()));
+      if (name != "none" && name != "custom") all.push_back(goal_of(nemesis::main_action_of(name)));
     }
     if (store.stalls_threads()) all.push_back(goal_of(FaultAction::kStallThreads));
     for (const nemesis::CrashSite& site : frame.pace.crash_sites) all.push_back(goal_of(site));
