@@ -68,7 +68,8 @@ def test_old_writes_are_checked_but_prove_nothing_about_the_run(store):
 
 
 def test_a_store_whose_folders_do_not_hold_all_is_not_aged(store):
-    assert "does not promise to keep its data" in store(top='survives = "nothing"').replay(ADD, BAD_INPUT, "--sim --sim-aged 9").text
+    in_memory = store(top='survives = "nothing"').replay(ADD, BAD_INPUT, "--sim --sim-aged 9")
+    assert "does not promise to keep its data" in in_memory.text
     target = store().folder / "mystore.toml"
     target.write_text(target.read_text().replace("nodes = 1", "").replace("[node]", "[role.db]\nserves_clients = true"))
     assert "has roles" in store.harness("run --sim --sim-aged 9 --target mystore.toml", expect=BAD_INPUT).text
