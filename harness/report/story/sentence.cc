@@ -93,7 +93,7 @@ class Sentence {
   std::string tour() const {
     return "This showed only in the tour, which cuts off one node after another. " +
            (draft_.earlier_faults.empty() ? "No fault had been injected before it."
-                                          : faults("Before it", draft_.earlier_faults));
+                                          : faults("Faults before it", draft_.earlier_faults));
   }
 
   // The reads between which the key went wrong, or "" if the first sentence says all that is known.

@@ -81,10 +81,12 @@ LastWords words_in_line(const OutputLines& lines, size_t i) {
           fits_any(lines[i], kRuntimeErrors)};
 }
 
+bool is_banner(const std::string& line) { return fits_any(line, kBanners); }
+
 // Redis names a failed assertion under its banner, or else the instruction: "EIP:", then "redis-server(f+0x1a)[0x55]".
 // The first of them counts, because the code that prints the report may crash too.
 std::string error_under_banner(const OutputLines& lines) {
-  const auto banner = std::ranges::find_if(lines, [](const std::string& each) { return fits_any(each, kBanners); });
+  const auto banner = std::ranges::find_if(lines, is_banner);
   for (auto i = static_cast<size_t>(banner - lines.begin()) + 1; i < lines.size(); ++i) {
     if (fits_any(lines[i], kErrorsUnderBanner)) return words_in_line(lines, i).message;
     const size_t begin = lines[i].rfind('(') + 1, end = lines[i].rfind('+');
@@ -112,7 +114,14 @@ std::string error_near_the_end(const OutputLines& lines) {
 
 }  // namespace
 
-LastWords words_of_crash(std::string report, const std::string& output, const ProcessEnd& end) {
+LastWords words_of_crash(std::string report, std::string output, const ProcessEnd& end) {
+  // Redis also prints its banner for a plain abort(), as of a module whose disk is full. The reason then precedes it.
+  if (const OutputLines all = output_lines(output); end.signal == SIGABRT && error_under_banner(all).empty()) {
+    if (const auto banner = std::ranges::find_if(all, is_banner); banner != all.end()) {
+      output.resize(output.find(*banner));
+      if (report.starts_with(*banner)) report.clear();
+    }
+  }
   const LastWords reported = words_of_report(std::move(report)), last = words_at_the_end(output, end);
   LastWords words = last.message.starts_with(reported.message) ? last : reported;  // Python's stack precedes its report
   words.report = reported.report;

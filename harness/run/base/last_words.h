@@ -18,6 +18,6 @@ struct LastWords {
 LastWords words_of_report(std::string report);                                 // one that crash_report() has found
 LastWords words_at_the_end(const std::string& output, const ProcessEnd& end);  // sets no `report`
 // Both, for a process that has ended by itself. `report` may be empty.
-LastWords words_of_crash(std::string report, const std::string& output, const ProcessEnd& end);
+LastWords words_of_crash(std::string report, std::string output, const ProcessEnd& end);
 
 }  // namespace harness

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <csignal>
 #include <ranges>
 #include <utility>
 
@@ -242,7 +243,8 @@ void ServerHosts::report_end(const std::string& name) {
   if (processes_.contains(storage_of(name))) program.note_end();
   if (!end.killed) program.stops_at(NodeMoment::Kind::kCrash);
   const auto last = std::ranges::find(denials_.rbegin(), denials_.rend(), name, &Denial::process);
-  const bool has_other_reason = end.killed || (end.signal == 0 && processes_.at(name).machine->disk->has_errors());
+  const bool has_given_up = end.signal == 0 || end.signal == SIGABRT;
+  const bool has_other_reason = end.killed || (has_given_up && processes_.at(name).machine->disk->has_errors());
   if (!has_other_reason && last != denials_.rend() && world_.time() < *main_began_ + last->time + kTimeToStumble) {
     world_.refuse(fmt::format("{} ended after it had asked for {}, which the simulated world does not provide", name,
                               last->what));

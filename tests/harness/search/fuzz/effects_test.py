@@ -319,6 +319,28 @@ def test_a_crash_is_named_by_its_error_whatever_follows(store, folder, output, s
     assert store.recheck("lines.txt --known known.txt", VALID)["detail"] == f"crashes: {signature}"
 
 
+@pytest.mark.together
+@pytest.mark.parametrize("before, under, signature, on_a_full_disk", [
+    ("cannot flush the log\n\n", "EIP:\nlibc.so.6(+0x8a)[0x7f]", "cannot flush the log", VALID),
+    ("a: a.c:7: f: Assertion `size' failed.\n", "EIP:\nlibc.so.6(+0x8a)[0x7f]", "a: a.c:: f: Assertion `size' failed.", INVALID),
+    ("cannot flush\n", "7:M 10:11:12.5 # ==> db.c:7 'size' is not true", "# ==> db.c: 'size' is not true", INVALID),
+], ids=["abort", "assertion-of-a-module", "assertion-of-redis"])
+def test_the_banner_of_redis_does_not_make_an_abort_a_bug(store, folder, before, under, signature, on_a_full_disk):
+    (folder / "output").write_text(f"{before}{BANNER}{under}\nbye\n")
+    store(script='if [ -f $3/log ] && rmdir $3/once 2>&-; then cat output; kill -ABRT $$; fi\n'
+                 '[ -f $3/log ] || mkdir $3/once; exec ./server "$@"')
+    restart = f"{ADD}; @0.3s kill n1; @0.4s restart n1"
+    assert signatures(store.replay(restart, INVALID)) == {f"signal 6: {signature}"}
+    store.replay(f"{restart}; @0.2s fill-disk n1", on_a_full_disk)
+
+
+@pytest.mark.parametrize("end", ["exit 2", "kill -ABRT $$"])
+def test_a_node_that_gives_up_on_a_full_disk_is_not_taken_to_lack_a_file(store, end):
+    store(script=f'if [ -f $3/log ] && rmdir $3/once 2>&-; then cat /proc/self/smaps; {end}; fi\n'
+                 '[ -f $3/log ] || mkdir $3/once; exec ./server "$@"')
+    store.replay(f"{ADD}; @0.2s fill-disk n1; @0.3s kill n1; @0.4s restart n1", VALID)
+
+
 def test_a_fault_is_named_by_its_function_if_a_handler_raises_it_again(store):
     run = store("null-at-full-disk reports-faults").replay(f"@0s fill-disk n1; {ADD}; {additions(1, 0.2)}", INVALID)
     assert signatures(run) == {"signal 11: a fault in add"}

@@ -194,14 +194,14 @@ def test_a_recheck_tells_a_fixed_bug_from_one_that_has_moved(store, folder):
 
 def test_the_job_of_the_manual_follows_a_bug_through_its_life(store, folder):
     job = re.search(r"```bash\n(.*?)```", (TREE / "docs/guides/nightly.md").read_text(), re.S)[1]
-    job = "date() { echo 20260101; }\n" + job.replace("--time", "--runs 4 --shrink-time 2s --time")
+    job = job.replace("--time", "--runs 4 --shrink-time 2s --time")
 
-    def night(flaws, known):
+    def night(flaws, known, date=0):  # with a real date, the search also ages the store
         store(flaws)
         (folder / "known.txt").write_text(known)
-        return subprocess.run(["bash", "-ec", job], cwd=folder).returncode
+        return subprocess.run(["bash", "-ec", f"date() {{ echo {date}; }}\n{job}"], cwd=folder).returncode
 
-    assert night("dies-of-marker", "") == INVALID
+    assert night("dies-of-marker", "", 20260101) == INVALID
     shutil.copytree(folder / "store/latest-fuzz/crashes-crash", folder / "findings/marker")
     assert night("dies-of-marker", MARKER) == VALID
     assert night("dies-of-marker", "") == INVALID
