@@ -6,7 +6,7 @@
 
 namespace harness {
 
-SearchMemory::SearchMemory(const SwarmFrame& frame, const SearchStrategy& strategy) {
+SearchMemory::SearchMemory(const SwarmFrame& frame, const SearchStrategy& strategy) : ageing_(frame.pace.ageing) {
   using enum nemesis::FaultEvent::Action;
   const RunSettings usual = strategy.sample(frame, {{"sim", ""}}).value_or(simulated_run(strategy.system()));
   nodes_ = nemesis_settings(usual).nodes;
@@ -28,14 +28,21 @@ void SearchMemory::learn(uint64_t seed, const SeedOrigin& origin, const std::vec
   }
 }
 
-// Each moment gets each fault once. A power cut undoes an unsynced removal, and so hides what a kill shows.
+bool SearchMemory::is_late(const RunMoment& moment) const {
+  return ageing_ && ageing_->age && moment.point && !moment.is_in_recovery &&
+         ageing_->age->late_calls.contains({.is_after = false, .call = moment.point->call, .file = moment.point->file});
+}
+
+// Each moment gets each fault once. A power cut undoes an unsynced removal, and so hides what a kill shows. Late calls
+// go first, because a search meets them only after many others.
 SeedOrigin SearchMemory::choose(uint64_t seed) {
   constexpr int kIndependentInBetween = 3;
   if (++independent_seeds_ <= kIndependentInBetween) return {};
+  const auto place = [this](const Kind& kind) { return std::pair(kind.turns, !is_late(*kind.moment)); };
   Kind* next = nullptr;
   for (auto& [name, kind] : kinds_) {
     const bool is_due = kind.moment && kind.turns < faults_at(*kind.moment).size();
-    if (is_due && (next == nullptr || kind.turns < next->turns)) next = &kind;
+    if (is_due && (next == nullptr || place(kind) < place(*next))) next = &kind;
   }
   if (next == nullptr) return {};
   independent_seeds_ = 0;

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/search/fuzz/ageing.h"
 #include "harness/search/fuzz/moments.h"
 #include "harness/search/fuzz/origin.h"
 
@@ -29,7 +30,9 @@ class SearchMemory {
   const std::vector<nemesis::FaultEvent::Action>& faults_at(const RunMoment& moment) const {
     return moment.point ? crashes_ : faults_;
   }
+  bool is_late(const RunMoment& moment) const;  // whether only an old store makes its call
 
+  std::shared_ptr<const Ageing> ageing_;
   std::vector<std::string> nodes_;
   std::vector<nemesis::FaultEvent::Action> crashes_, faults_;  // that the search may use at a call; at other moments
   std::map<std::string, Kind> kinds_;

@@ -1,6 +1,7 @@
 #include "harness/search/fuzz/moments.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "checkers/cluster/assertions.h"
 #include "checkers/common/looks.h"
@@ -69,15 +70,20 @@ std::vector<RunMoment> MomentWatcher::moments(const Played& played, const RunSet
     const std::vector<checkers::Nanos> restarts = restarts_of(node, played.history);
     auto next_restart = restarts.begin();
     std::optional<checkers::Nanos> recovers_since;  // until its first answer
-    for (const auto& [time, point] : calls) {
+    for (const auto& [index, call] : std::views::enumerate(calls)) {
+      auto [time, point] = call;
       while (next_restart != restarts.end() && *next_restart <= time) recovers_since = *next_restart++;
       if (point.call == nemesis::CrashPoint::Call::kAnswer) {
         recovers_since.reset();
         continue;  // other seeds crash after answers
       }
       using enum nemesis::CrashSite::Stage;
-      add({goal_of({point, "", recovers_since ? kRecovery : kRunning}),
-           std::chrono::floor<Millis>(recovers_since.value_or(time)), node, point, recovers_since.has_value()});
+      const std::string kind = goal_of({point, "", recovers_since ? kRecovery : kRunning});
+      const Millis at = std::chrono::floor<Millis>(recovers_since.value_or(time));
+      // The pattern may also match a file that comes just before, as "snapshot-*" does "snapshot-1.meta".
+      for (auto i = index; i-- > 0 && !recovers_since && calls[i].time >= at && calls[i].point != call.point;)
+        point.nth += call.point.matches(calls[i].point) ? 1 : 0;
+      add({kind, at, node, point, recovers_since.has_value()});
     }
   }
   std::ranges::for_each(reached_assertions(played.history), add);
@@ -94,7 +100,7 @@ checkers::Value to_value(const RunMoment& moment) {
                                         {"node", moment.node},
                                         {"recovery", moment.is_in_recovery}};
   if (const auto& point = moment.point)
-    value.set("point", checkers::List{point->is_after, static_cast<int>(point->call), point->file});
+    value.set("point", checkers::List{point->is_after, static_cast<int>(point->call), point->file, point->nth});
   return value;
 }
 
@@ -104,7 +110,8 @@ RunMoment moment_in(const checkers::Value& value) {
                    .node = value["node"].string(),
                    .is_in_recovery = value["recovery"].boolean()};
   if (const checkers::List& parts = value["point"].list(); !parts.empty())
-    moment.point = {parts[0].boolean(), static_cast<nemesis::CrashPoint::Call>(parts[1].integer()), parts[2].string()};
+    moment.point = {parts[0].boolean(), static_cast<nemesis::CrashPoint::Call>(parts[1].integer()), parts[2].string(),
+                    static_cast<int>(parts[3].integer())};
   return moment;
 }
 

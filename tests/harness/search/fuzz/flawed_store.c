@@ -82,6 +82,8 @@ static void recover(void) {
     sync_folder();
   }
   if (has("dies-of-marker") && !access("marker", F_OK)) fputs("fatal: a marker was left behind\n", stderr), exit(3);
+  if (has("indexes-late") && !access("index-1", F_OK) && read(open("index-1", O_RDONLY), out, 1) != 1)
+    fputs("fatal: the index is empty\n", stderr), exit(7);
 }
 
 static const char* add(const char* key, const char* member) {
@@ -113,6 +115,8 @@ static const char* add(const char* key, const char* member) {
     must(!rename("new", name));
     sync_folder();
   }
+  if (has("indexes-late") && ++additions == 150)
+    must(write(creat("index-1.meta", 0600), "1", 1) == 1 && write(creat("index-1", 0600), "1", 1) == 1);
   if (has("dies-when-old") && ++entries == 2000) fputs("fatal: the table is full\n", stderr), exit(6);
   if (has("moves-log") && ++additions == 50) {  // for 12 ms the log is empty
     must(!truncate(name, 0));

@@ -36,6 +36,11 @@ def test_a_late_compaction_is_crashed_and_its_finding_repeats_alone(store):
     store.harness("run --sim --schedule", merged["found"][0]["folder"], expect=INVALID)
 
 
+def test_a_crash_is_aimed_past_a_file_that_fits_the_same_pattern(store):
+    [found] = store("indexes-late").search("--first-only --runs 31 --nemesis kill", INVALID)["found"]
+    assert "the index is empty" in found["name"] and found["from"].endswith("before 2nd write index-*")
+
+
 def test_independent_seeds_see_that_compaction_but_never_aim_at_it(store):
     search = store("compacts-later").search("--runs 8 --nemesis kill --independent", VALID)
     assert coverage(search)["crash point: before rename new"] == 0
