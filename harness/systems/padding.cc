@@ -11,10 +11,20 @@ namespace harness {
 using checkers::List;
 using checkers::Value;
 
-Padding::Padding(int bytes) : letters_(bytes > 0 ? "_" : "") {
-  for (workloads::Random random(1); std::ssize(letters_) < bytes;)
-    letters_ += static_cast<char>('a' + random.below(26));
+namespace {
+
+// All operations of a run have the same padding, so the last one is kept.
+std::shared_ptr<const std::string> letters_of(int bytes) {
+  thread_local auto last = std::make_shared<const std::string>();
+  if (std::ssize(*last) == bytes) return last;
+  std::string letters = bytes > 0 ? "_" : "";
+  for (workloads::Random random(1); std::ssize(letters) < bytes;) letters += static_cast<char>('a' + random.below(26));
+  return last = std::make_shared<const std::string>(std::move(letters));
 }
+
+}  // namespace
+
+Padding::Padding(int bytes) : shared_(letters_of(bytes)) {}
 
 Value Padding::added(const Value& value) const {
   if (letters_.empty()) return value;

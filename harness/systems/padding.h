@@ -2,6 +2,7 @@
 // large values, and the history stays small (Operation::padding).
 #pragma once
 
+#include <memory>
 #include <string>
 
 #include "checkers/history.h"
@@ -19,7 +20,8 @@ class Padding {
   void remove_from(checkers::Dump& dump) const;
 
  private:
-  std::string letters_;
+  std::shared_ptr<const std::string> shared_;
+  const std::string& letters_ = *shared_;
 };
 
 }  // namespace harness

@@ -9,40 +9,41 @@ namespace node {
 
 namespace {
 
-using DumpJson = nlohmann::ordered_json;
-
 // Keys and values are binary, and JSON has only text. So each byte becomes the character with the same number.
-std::string as_characters(std::string_view bytes) {
-  const auto beyond_ascii = std::ranges::find_if(bytes, [](unsigned char byte) { return byte >= 0x80; });
-  std::string text(bytes.begin(), beyond_ascii);  // most values end here, and may have a megabyte
-  for (const char c : std::string_view(beyond_ascii, bytes.end())) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte >= 0x80) text += static_cast<char>(0xC0 | byte >> 6);
-    text += static_cast<char>(byte & (byte >= 0x80 ? 0xBF : 0x7F));
+// Most values need no escapes and may have a megabyte, so only the rest goes through the library, which is slow.
+void append_string(std::string& json, std::string_view before, std::string_view bytes) {
+  const auto is_plain = [](unsigned char byte) { return byte >= ' ' && byte <= '~' && byte != '"' && byte != '\\'; };
+  const std::string_view plain(bytes.begin(), std::ranges::find_if_not(bytes, is_plain));
+  std::string rest;
+  for (const unsigned char byte : bytes.substr(plain.size())) {
+    if (byte >= 0x80) rest += static_cast<char>(0xC0 | byte >> 6);
+    rest += static_cast<char>(byte & (byte >= 0x80 ? 0xBF : 0x7F));
   }
-  return text;
+  json.append(before).append(1, '"').append(plain);
+  json.append(nlohmann::json(rest).dump(-1, ' ', /*ensure_ascii=*/true), 1);
 }
 
-// An ordered object copies all its values whenever it grows.
-DumpJson roomy_object() {
-  DumpJson json = DumpJson::object();
-  json.get_ref<DumpJson::object_t&>().reserve(4);
-  return json;
+// Adds the comma unless the element is the first of its list.
+void begin_element(std::string& json, std::string_view field, std::string_view name) {
+  if (!json.ends_with('[')) json += ',';
+  append_string(json, field, name);
 }
 
-void add_fields(DumpJson& json, const PlainValue& plain) { json["value"] = as_characters(plain.bytes); }
+void add_fields(std::string& json, const PlainValue& plain) { append_string(json, R"(,"value":)", plain.bytes); }
 
-void add_fields(DumpJson& json, const CartLine& line) {
-  json[line.of_set() ? "member" : "item"] = as_characters(line.item);
-  if (!line.of_set()) json["quantity"] = line.quantity;
+void add_fields(std::string& json, const CartLine& line) {
+  append_string(json, line.of_set() ? R"(,"member":)" : R"(,"item":)", line.item);
+  if (!line.of_set()) json += fmt::format(R"(,"quantity":{})", line.quantity);
 }
 
-void add_fields(DumpJson& json, const WholeCart& cart) {
-  DumpJson& entries = json["entries"] = DumpJson::array();
+void add_fields(std::string& json, const WholeCart& cart) {
+  json += R"(,"entries":[)";
   for (const CartEntry& entry : cart.entries) {
-    entries.emplace_back(roomy_object())["tag"] = as_characters(entry.tag.to_string());
-    add_fields(entries.back(), entry.line);
+    begin_element(json, R"({"tag":)", entry.tag.to_string());
+    add_fields(json, entry.line);
+    json += '}';
   }
+  json += ']';
 }
 
 // Appends a table's records to the page. Returns false if the page filled up before the table's end.
@@ -64,7 +65,7 @@ bool page_table(const RecordTable& table, const std::string& from, size_t limit,
 void add_unsettled(const Replica& replica, DumpPage& page) {
   size_t strays = 0;
   for (const Slot slot : replica.misplaced_slots()) strays += replica.records.tree().count({slot, 0, 0});
-  DumpJson json;
+  nlohmann::ordered_json json;
   if (replica.journal.unsynced() > 0) json["unsynced"] = replica.journal.unsynced();
   if (strays > 0) json["strays"] = strays;
   if (!json.empty()) page.lines.push_back(json.dump());
@@ -73,24 +74,28 @@ void add_unsettled(const Replica& replica, DumpPage& page) {
 }  // namespace
 
 std::string record_json(const std::string& key, const Record& record, const std::string& home) {
-  DumpJson json = roomy_object();
-  json["key"] = as_characters(key);
-  DumpJson& versions = json["versions"] = DumpJson::array();
-  const auto add = [&versions](const std::string& id) -> DumpJson& {
-    versions.emplace_back(roomy_object())["id"] = as_characters(id);
-    return versions.back();
-  };
+  constexpr std::string_view kId = R"({"id":)";
+  std::string json;
+  append_string(json, R"({"key":)", key);
+  json += R"(,"versions":[)";
   for (const auto& [dot, content] : record.siblings) {
-    DumpJson& version = add(dot.to_string());
-    std::visit([&version](const auto& each) { add_fields(version, each); }, content);
+    begin_element(json, kId, dot.to_string());
+    std::visit([&json](const auto& each) { add_fields(json, each); }, content);
+    json += '}';
   }
-  for (const Tally& tally : record.tallies)
-    add(tally.actor.to_string()).update({{"seq", tally.n}, {"plus", tally.plus}, {"minus", tally.minus}});
-  const auto& [tag, value, claims] = record.linear;
-  if (value) add(fmt::format("{}@{}", tag.counter, tag.actor.to_string()))["value"] = as_characters(*value);
-  json["context"] = record.context.token();
-  if (!home.empty()) json["home"] = as_characters(home);
-  return json.dump(-1, ' ', /*ensure_ascii=*/true);
+  for (const Tally& tally : record.tallies) {
+    begin_element(json, kId, tally.actor.to_string());
+    json += fmt::format(R"(,"seq":{},"plus":{},"minus":{}}})", tally.n, tally.plus, tally.minus);
+  }
+  if (const auto& [tag, value, claims] = record.linear; value) {
+    begin_element(json, kId, fmt::format("{}@{}", tag.counter, tag.actor.to_string()));
+    append_string(json, R"(,"value":)", *value);
+    json += '}';
+  }
+  append_string(json, R"(],"context":)", record.context.token());
+  if (!home.empty()) append_string(json, R"(,"home":)", home);
+  json += '}';
+  return json;
 }
 
 bool dump_page(const Replica& replica, const std::string& cursor, size_t limit, DumpPage& page) {
