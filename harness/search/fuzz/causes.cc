@@ -79,6 +79,16 @@ std::vector<NamedFinding> findings_of(Replays& replays, const EarlierFindings& e
     return !std::ranges::all_of(findings, std::bind_front(&KnownFindings::has, &earlier.known), &NamedFinding::failure);
   };
   std::vector<const Replay*> runs = {&replays.original()};
+  const auto name = [&](const FailureClass& failure, const Replay& run) {
+    const auto [naming, needs] = needs_of(replays, run, failure, earlier);
+    FailureClass named = *naming.smallest().failure_like(failure);
+    named.needs = needs;
+    add(named, naming.smallest());
+    if (has_new_finding()) return;
+    const Replay& rest = replays.of(rest_of(run, needs, naming));
+    if (!rest.is_complete) add(failure, run);
+    if (!std::ranges::contains(runs, &rest)) runs.push_back(&rest);
+  };
   for (size_t next = 0; next < runs.size() && !has_new_finding(); ++next) {
     const Replay& run = *runs[next];
     const std::vector<FailureClass> failures = leading_failures(run.failures);
@@ -86,15 +96,10 @@ std::vector<NamedFinding> findings_of(Replays& replays, const EarlierFindings& e
       if (!failure.symptom) add(failure, run);
     }
     for (const FailureClass& failure : failures) {
-      if (!failure.symptom) continue;
-      const auto [naming, needs] = needs_of(replays, run, failure, earlier);
-      FailureClass named = *naming.smallest().failure_like(failure);
-      named.needs = needs;
-      add(named, naming.smallest());
-      if (has_new_finding()) continue;
-      const Replay& rest = replays.of(rest_of(run, needs, naming));
-      if (!rest.is_complete) add(failure, run);
-      if (!std::ranges::contains(runs, &rest)) runs.push_back(&rest);
+      if (failure.symptom) name(failure, run);
+    }
+    for (const FailureClass& failure : unexplained_failures(run.failures)) {
+      if (!has_new_finding()) name(failure, run);
     }
   }
   return findings;

@@ -98,6 +98,16 @@ std::vector<FailureClass> leading_failures(const std::vector<FailureClass>& all)
   return kept;
 }
 
+std::vector<FailureClass> unexplained_failures(const std::vector<FailureClass>& all) {
+  const std::vector<FailureClass> leading = leading_failures(all);
+  std::vector<FailureClass> others;
+  for (const Symptom symptom : {Symptom::kRepeated, Symptom::kBadValue}) {
+    const auto first = std::ranges::find(all, symptom, &FailureClass::symptom);
+    if (first != all.end() && !std::ranges::contains(leading, *first)) others.push_back(*first);
+  }
+  return others;
+}
+
 bool has_name(const FailureClass& failure, const std::string& name) {
   FailureClass with_symptom = failure;
   with_symptom.symptom = symptom_of(failure);

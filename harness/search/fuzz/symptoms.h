@@ -17,6 +17,9 @@ std::optional<Symptom> symptom_of(const FailureClass& failure);
 std::vector<FailureClass> with_symptoms(const Played& played, const System& system);
 // One of those for each symptom that does not merely follow from another of the same run.
 std::vector<FailureClass> leading_failures(const std::vector<FailureClass>& all);
+// Those others that a known leading symptom does not excuse. Lost data makes sums wrong and reads stale, but it does
+// not repeat an update or invent a value.
+std::vector<FailureClass> unexplained_failures(const std::vector<FailureClass>& all);
 
 // Whether the name of a finding fits this failure of a checker, whatever it says that it needs.
 bool has_name(const FailureClass& failure, const std::string& name);

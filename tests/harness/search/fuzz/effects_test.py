@@ -235,6 +235,19 @@ def test_no_symptom_covers_another(store, folder, flaws):
 
 
 @pytest.mark.together
+@pytest.mark.parametrize("edit, symptom", [("2p", "an update counts too often"), ("2aset:1 invented", "a value is wrong")])
+def test_a_known_loss_does_not_excuse_what_no_loss_explains(store, folder, edit, symptom):
+    store(more=f'[fault.edit]\nbegin = ["sed", "-i", "1d;{edit}", "{{data}}/log"]')
+    store.replay(f"{additions(3)}; @0.5s begin edit n1; @0.6s end edit n1; {KILL}", INVALID)
+    loss, other = (f"{each} (needs edit and restart)" for each in ("data is lost", symptom))
+    assert store.recheck("lines.txt", INVALID)["detail"] == loss
+    (folder / "known.txt").write_text(loss)
+    assert store.recheck("lines.txt --known known.txt", INVALID)["detail"] == other
+    (folder / "known.txt").write_text(f"{loss}\n{other}")
+    assert store.recheck("lines.txt --known known.txt", VALID)["outcome"] == "known"
+
+
+@pytest.mark.together
 @pytest.mark.parametrize("known", ["restart", "disconnection", "no fault", "shutdown", "unsynced write to log#"])
 def test_a_known_fault_covers_no_other(store, folder, known):
     store("never-syncs").replay(
